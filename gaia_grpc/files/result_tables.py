@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, tzinfo
 from typing import Final, Literal, NamedTuple
 
@@ -37,12 +37,13 @@ class Cell(NamedTuple):
 
 
 class Total(NamedTuple):
-    """The sums of one student over the sets that she has done."""
+    """The sums of one student over the sets that she has done, without running homework."""
 
     sets_done: int
     right: int
     out_of: int
     unmarked: int
+    """This includes running homework, whose answers wait for a mark too."""
 
 
 class ResultTable:
@@ -98,7 +99,7 @@ class ResultTable:
             for student_id, name in names.items():
                 cells = self.row(student_id, columns)
                 texts = [_value_of(each, words) for each in cells]
-                yield name, student_id, class_title, *total_of(cells), *texts
+                yield name, student_id, class_title, *total_of(cells, columns), *texts
 
         return headings, rows()
 
@@ -108,10 +109,15 @@ def time_of(found: QuestionSet) -> int:
     return found.open_ms or found.update_ms
 
 
-def total_of(cells: Iterable[Cell]) -> Total:
-    done = [each for each in cells if each.kind not in ("not_done", "unknown")]
+def total_of(cells: Sequence[Cell], columns: Iterable[QuestionSet]) -> Total:
+    """Homework counts once it is closed, or else starting early would lower the total."""
+    done = [
+        cell
+        for cell, column in zip(cells, columns, strict=True)
+        if cell.kind not in ("not_done", "unknown") and not column.due_ms
+    ]
     right, out_of = sum(each.right for each in done), sum(each.out_of for each in done)
-    to_mark = sum(each.unmarked for each in done if each.kind != "never_marked")
+    to_mark = sum(each.unmarked for each in cells if each.kind != "never_marked")
     return Total(len(done), right, out_of, to_mark)
 
 

@@ -30,7 +30,7 @@ from gaia_grpc.web.topics import imports, own_classes, results, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question
 from gaia_grpc.web.topics.failures import failed_tasks, kind_of
 from gaia_grpc.web.topics.lessons import export_lessons, read_latest
-from gaia_grpc.web.topics.links import issue_links
+from gaia_grpc.web.topics.links import issue_links, read_address
 from gaia_grpc.web.topics.seats import read_seats
 
 CLIENT_ID = "gaia-web"
@@ -65,6 +65,7 @@ async def act(
         return await READINGS[name](client, request, names)
     actions = dict(TEACHER_ACTIONS)
     actions["issue_links"] = partial(issue_links, config=config)
+    actions["read_address"] = partial(read_address, config=config)
     action = actions.get(name) or OPERATOR_ACTIONS.get(name)
     if action is None:
         known = ", ".join([*actions, *READINGS, *OPERATOR_ACTIONS])

@@ -46,6 +46,16 @@ def test_each_kind_of_cell_has_its_own_text():
     assert table.deleted_sets() == 1
 
 
+def test_running_homework_is_in_no_total_but_its_answers_wait_for_marks():
+    scores = {
+        ("quiz", "a"): {"right": 2, "out_of": 2},
+        ("work", "a"): {"right": 1, "out_of": 10, "unmarked": 1},
+    }
+    for fields, total in ({"due_ms": DAY_MS}, (1, 2, 2, 1)), ({}, (2, 3, 12, 1)):
+        _, [row] = table_of({"quiz": {}, "work": fields}, scores).sheet({"a": None}, "5b", {})
+        assert row[3:] == (*total, 2, "1 + 1 not marked yet")
+
+
 def test_a_title_stays_text():
     table = table_of({"=1+{out_of}": {}}, {("=1+{out_of}", "a"): {"out_of": 3}})
     assert "'=1+{out_of} (1970-01-01, out of 3)" in csv_text(*table.sheet({}, "5b", {}))

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+from ipaddress import ip_address
 from typing import Any
+from urllib.parse import urlsplit
 
 from gaia_grpc.client import Client
 from gaia_grpc.web.access import Visitor
@@ -12,6 +14,28 @@ from gaia_grpc.web.join.codes import link_path
 from gaia_grpc.web.messages import Request
 from gaia_grpc.web.topics.projector import is_local, qr_rows, students_address
 
+_PRIVATE_DOMAINS = (
+    ".corp", ".fritz.box", ".home", ".home.arpa", ".intern", ".internal", ".intranet", ".lan",
+    ".local", ".localdomain", ".localhost",
+)  # fmt: skip
+
+
+def is_private(address: str) -> bool:
+    """Returns whether the address itself shows that nobody can reach it from home."""
+    host = (urlsplit(address).hostname or "").rstrip(".")
+    try:
+        return not ip_address(host).is_global
+    except ValueError:
+        return "." not in host or host.endswith(_PRIVATE_DOMAINS)
+
+
+async def read_address(
+    client: Client, visitor: Visitor, request: Request, config: WebConfig
+) -> dict[str, Any]:
+    """Returns where new links would lead."""
+    address = students_address(request, config)
+    return {"address": address, "is_local": is_local(address), "is_private": is_private(address)}
+
 
 async def issue_links(
     client: Client, visitor: Visitor, request: Request, config: WebConfig
@@ -19,14 +43,17 @@ async def issue_links(
     """Makes the missing links, replaces the named ones, and returns all."""
     classroom_id = request.text("classroom_id", required=True)
     address = students_address(request, config)
+    known = {each.link_id for each in (await client.joining.links(classroom_id)).links}
     await client.joining.issue_links(
         classroom_id,
         replace=request.texts("replace_student_ids"),
+        address=address,
         request_id=request.text("request_id"),
     )
     found, links = await client.joining.links(classroom_id), []
     for each in found.links:
         url = address + link_path(config.pass_key, each.link_id)
-        links.append({"student_id": each.student_id, "url": url, "qr": qr_rows(url)})
+        link = {"student_id": each.student_id, "url": url, "qr": qr_rows(url)}
+        links.append({**link, "is_new": each.link_id not in known})
         await asyncio.sleep(0)  # a QR code takes some milliseconds
     return {"links": links, "end_ms": found.end_ms, "is_local": is_local(address)}

@@ -23,7 +23,8 @@ async def read_results(client: Client, request: Request, names: Names) -> dict[s
     columns, students = table.columns(), []
     for student_id in await named_students(client, request, names, table.student_ids):
         cells = table.row(student_id, columns)
-        students.append({"student_id": student_id, "total": total_of(cells), "cells": cells})
+        total = total_of(cells, columns)
+        students.append({"student_id": student_id, "total": total, "cells": cells})
         await asyncio.sleep(0)
     sets = [plain(each) for each in columns]
     return {"sets": sets, "students": students, "deleted_sets": table.deleted_sets()}

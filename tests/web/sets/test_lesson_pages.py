@@ -60,6 +60,7 @@ async def school():
             async with cluster.client() as client:
                 yield SimpleNamespace(
                     client=client,
+                    cluster=cluster,
                     browser=browser,
                     web=web,
                     teach=lambda path, teacher, **more: visit(

@@ -22,7 +22,9 @@ pytestmark = [pytest.mark.e2e, pytest.mark.timeout(300)]
 async def check_page_and_file(page, term):
     for name in NAMES:
         row = page.locator(".on-screen tbody tr", has_text=name)
-        await expect(row.locator("td:not(.total)")).to_have_text(term.on_page(name))
+        await expect(row.locator("td:not(.total, .sets-done)")).to_have_text(
+            term.on_page(name)[::-1]
+        )
     text = (await download(page, "CSV")).read_text("utf-8-sig")
     heading, *rows = csv.reader(text.splitlines())
     assert [each.split(" (")[0] for each in heading[7:]] == [each.title for each in term.sets]

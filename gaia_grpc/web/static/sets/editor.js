@@ -9,6 +9,7 @@ import { Copy, StaleCopies } from "./copies.js";
 import { CHOICE, DRAFT, FREE, NUMBER, OPEN, useAct } from "./data.js";
 import { isBlank, MOST_QUESTIONS, missing, toEdit, toSave, useDraft } from "./draft.js";
 import { Bar, Frame, Gone, Refusal } from "./frame.js";
+import { confirmOpening } from "./homework.js";
 import { Import, Imported } from "./import.js";
 import { QuestionFields } from "./question.js";
 
@@ -183,7 +184,7 @@ function Editor(props) {
         ${
           state === OPEN
             ? html`<a class="button" href=${pageAddress("sets", classroomId, setId)}>${words.toGrid}</a>`
-            : html`<button class="main" onClick=${() => save({ state: OPEN })}>${words.open}</button>`
+            : html`<button class="main" onClick=${() => confirmOpening(set) && save({ state: OPEN })}>${words.open}</button>`
         }
       </header>
       <div class="stack fields">

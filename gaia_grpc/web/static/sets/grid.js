@@ -8,11 +8,12 @@ import { pageAddress } from "../cell.js";
 import { dialect, orderOf, saveCsv } from "../csv.js";
 import { html } from "../html.js";
 import { byName, term, sets as words } from "../words.js";
+import { PrintReminder } from "./cards.js";
 import { hasLostAnswers, membersOf, OPEN, questionsOf, useAct } from "./data.js";
 import { Confirm, SignAllOut } from "./devices.js";
 import { Expiry, Unmarked } from "./expiry.js";
 import { Bar, Frame, Gone, LetJoin, Nameless, Refusal } from "./frame.js";
-import { Homework, Reopened, stateOf } from "./homework.js";
+import { confirmOpening, Homework, Reopened, stateOf } from "./homework.js";
 import { CloseSet, Leading, Pause } from "./lead.js";
 import { classLine, standingsOf, usesOwnPage } from "./presence.js";
 import { hardQuestions, triesOf } from "./progress.js";
@@ -61,12 +62,17 @@ function Grid(props) {
     (a, b) => byName(nameOf(a), nameOf(b)),
   );
   const isOpen = set.state === OPEN;
-  const standingOf =
-    isOpen && usesOwnPage(found, classroomId) ? standingsOf(found, tries, set) : undefined;
+  const isLive = isOpen && !(set.dueMs && found.join.outsideLesson);
+  const standings = standingsOf(found, tries, set);
+  const standingOf = isLive && usesOwnPage(found, classroomId) ? standings : undefined;
   const hasBegun = standingOf ? ids.some((id) => standingOf(id).state !== "out") : writers.size > 0;
-  const count = standingOf
-    ? classLine(found, standingOf)
-    : words.answered(writers.size, ids.length);
+  const countText = () => {
+    if (isOpen && !set.dueMs)
+      return standingOf ? classLine(found, standingOf) : words.answered(writers.size, ids.length);
+    if (!isOpen && (!writers.size || hasLostAnswers(set) || set.resultsExpired)) return "";
+    return words.doneOf(ids.filter((id) => standings(id).hasAll).length, ids.length);
+  };
+  const count = countText();
   const hard = hardQuestions(found, tries);
   /** @param {boolean} byStudent */
   const save = async (byStudent) => {
@@ -95,15 +101,15 @@ function Grid(props) {
       <h1 dir="auto">${className} · ${set.title}</h1>
       <div class="stack side">
         <header class="do state">
-          <p role="status"><b>${set.paused ? html`<mark>${words.paused}</mark>` : stateOf(set)}</b>${isOpen && ` · ${count}`}</p>
+          <p role="status"><b>${set.paused ? html`<mark>${words.paused}</mark>` : stateOf(set)}</b>${count && ` · ${count}`}</p>
           ${
             isOpen
-              ? html`<${Pause} setId=${setId} isPaused=${set.paused} action=${action} /><${CloseSet} found=${found} set=${set} tries=${tries} action=${action} />`
-              : html`<button class="main" onClick=${() => action.act("set_state", { set_id: setId, state: OPEN })}>${words.open}</button>`
+              ? html`${(isLive || set.paused) && html`<${Pause} setId=${setId} isPaused=${set.paused} action=${action} />`}<${CloseSet} found=${found} set=${set} tries=${tries} action=${action} />`
+              : html`<button class="main" onClick=${() => confirmOpening(set) && action.act("set_state", { set_id: setId, state: OPEN })}>${words.open}</button>`
           }
         </header>
         <${Refusal} refusal=${action.refusal} />
-        ${(isOpen || writers.size > 0) && html`<${LetJoin} ...${props} action=${action} isMain=${!hasBegun} /><${Nameless} ...${props} />`}
+        ${(isOpen || writers.size > 0) && html`<${LetJoin} ...${props} action=${action} isMain=${!hasBegun && !set.dueMs} /><${Nameless} ...${props} />`}
         <${Confirm} ...${props} look="box stack" />
         <${Reopened} found=${found} set=${set} action=${action} />
         ${isOpen && html`<${Leading} set=${set} action=${action} />`}
@@ -130,6 +136,7 @@ function Grid(props) {
         </p>
       </div>
       <div class="stack">
+        ${set.dueMs && html`<${PrintReminder} ...${props} />`}
         ${hasLostAnswers(set) && html`<p class="box">${words.expired} ${words.noScores}</p>`}
         ${set.resultsExpired && html`<p class="box">${words.scoresDeleted}</p>`}
         <${Unmarked} set=${set} found=${found} now=${socket.now()} />

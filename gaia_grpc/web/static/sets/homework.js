@@ -5,14 +5,18 @@ import { nameOf } from "../board/names.js";
 import { pageAddress } from "../cell.js";
 import { html } from "../html.js";
 import { midnight } from "../term/figures.js";
-import { byName, timeOf, weekdayDateOf, sets as words } from "../words.js";
-import { CLOSED, isCourse, useAct } from "./data.js";
+import { byName, calendarDayOf, timeOf, weekdayDateOf, sets as words } from "../words.js";
+import { Unreachable, useAddress, usesLinks } from "./cards.js";
+import { CLOSED, useAct } from "./data.js";
+import { dayOfDeletion } from "./expiry.js";
 import { Dialog, Refusal } from "./frame.js";
+import { outcomeOf } from "./progress.js";
 
 /** @import { Action, BodyProps, FormEvent, Found, QuestionSet } from "./types.js" */
 
 const MAX_DAYS = 60;
 const USUAL_DAYS = 7;
+const MARKING_DAYS = 7;
 const END_OF_DAY = "23:59";
 
 /** @param {number} number */
@@ -39,13 +43,39 @@ export const stateOf = ({ state, dueMs, reopenedCount }) =>
       ? words.closedExcept(reopenedCount)
       : words.states[state];
 
+/** @param {QuestionSet} [set] */
+const hasShownRight = (set) => set?.state === CLOSED && set.showsRightAnswers;
+
 /**
- * The students of an LMS's course come through it, and need no link.
- * @param {Found} found
- * @param {string} classroomId
+ * Returns whether to open a set. It asks first if students could read the right answers.
+ * @param {QuestionSet} [set]
  */
-export const usesLinks = (found, classroomId) =>
-  Boolean(found.join.joinCodes && found.classroom) && !isCourse(classroomId);
+export const confirmOpening = (set) =>
+  !hasShownRight(set) || confirm(`${words.mayHaveSeen} ${words.openAnyway}`);
+
+/**
+ * Returns the last day that leaves a week for marking, and the reason. If no day does, it is
+ * tomorrow, so that a school with a short retention can still give homework.
+ * @param {Found} found
+ * @param {number} now
+ */
+function latestDay(found, now) {
+  const retentionMs = Number(found.join.answerRetentionMs ?? 0);
+  const oldestMs = [...found.answers.values()]
+    .filter((each) => outcomeOf(each) === "open")
+    .reduce((oldest, each) => Math.min(oldest, Number(each.submitMs)), now);
+  const deletionMs = oldestMs + retentionMs;
+  const dayMs = midnight(deletionMs, -MARKING_DAYS - 1); // homework lasts until the end of its day
+  if (!retentionMs || dayMs >= midnight(now, MAX_DAYS)) return { dayMs: midnight(now, MAX_DAYS) };
+  const reason =
+    dayMs > now
+      ? words.latestDay(calendarDayOf(dayMs))
+      : html`<mark>${words.littleTime(dayOfDeletion(deletionMs, now))}</mark>`;
+  return {
+    dayMs: Math.max(dayMs, midnight(now, 1)),
+    reason: html`<p>${reason} ${oldestMs < midnight(now, 0) && words.markFirst}</p>`,
+  };
+}
 
 /** @param {BodyProps & { set: QuestionSet, action: Action }} props */
 export function Homework(props) {
@@ -64,14 +94,17 @@ export function Homework(props) {
 }
 
 /** @param {BodyProps & { set: QuestionSet, onClose: () => void }} props */
-function DueDate({ socket, found, set, classroomId, onClose }) {
+function DueDate(props) {
+  const { socket, found, set, classroomId, onClose } = props;
+  const { target } = useAddress(props);
   const action = useAct(socket, classroomId);
   const now = socket.now();
+  const latest = latestDay(found, now);
   // The fields keep what is typed, since these values don't change when the page is drawn anew.
   const [first] = useState(() =>
     set.dueMs
       ? fieldsOf(Number(set.dueMs))
-      : { day: fieldsOf(midnight(now, USUAL_DAYS)).day, time: END_OF_DAY },
+      : { day: fieldsOf(Math.min(midnight(now, USUAL_DAYS), latest.dayMs)).day, time: END_OF_DAY },
   );
   /** @param {number} dueMs */
   const save = async (dueMs) =>
@@ -86,12 +119,14 @@ function DueDate({ socket, found, set, classroomId, onClose }) {
     <form class="stack" onSubmit=${submit}>
       <div class="do due">
         <label><b>${words.dueDay}</b><input type="date" name="day" required defaultValue=${first.day}
-          min=${fieldsOf(now).day} max=${fieldsOf(midnight(now, MAX_DAYS)).day} /></label>
+          min=${fieldsOf(now).day} max=${fieldsOf(latest.dayMs).day} /></label>
         <label><b>${words.dueTime}</b><input type="time" name="time" required defaultValue=${first.time} /></label>
       </div>
+      ${latest.reason}
       <p>${words.homeworkHelp}${usesLinks(found, classroomId) && ` ${words.homeworkLinks}`}</p>
+      ${usesLinks(found, classroomId) && html`<${Unreachable} target=${target} />`}
       ${set.revealedQuestionIds && html`<p><mark>${words.someEnded(set.revealedQuestionIds.length)}</mark></p>`}
-      ${set.state === CLOSED && set.showsRightAnswers && html`<p><mark>${words.mayHaveSeen}</mark></p>`}
+      ${hasShownRight(set) && html`<p><mark>${words.mayHaveSeen}</mark></p>`}
       <${Refusal} refusal=${action.refusal} />
       <p class="do">
         <button class="main" disabled=${action.isBusy}>${words.setHomework}</button>

@@ -140,12 +140,26 @@ export const Imported = ({ read }) => html`<div class="box stack imported" role=
 /** @param {{ read: Table }} props */
 const Remarks = ({ read: { left_out: leftOut, notes } }) =>
   leftOut.length + notes.length > 0 &&
-  html`<ul class="remarks" tabindex="0">${[...leftOut, ...notes]
-    .sort((a, b) => a.line - b.line)
-    .map(
-      (each) =>
-        html`<li>${(notes.includes(each) ? words.lineNote : words.lineLeftOut)(each.line, sentenceOf(each))}</li>`,
-    )}</ul>`;
+  html`<ul class="remarks" tabindex="0">
+    ${linesBySentence(leftOut).map(([why, lines]) => html`<li>${lines.length > 1 ? words.linesLeftOut(lines, why) : words.lineLeftOut(lines[0], why)}</li>`)}
+    ${linesBySentence(notes).map(([why, lines]) => html`<li>${lines.length > 1 ? html`<details><summary>${words.linesNote(lines, why)}</summary>${lines.join(", ")}</details>` : words.lineNote(lines[0], why)}</li>`)}
+  </ul>`;
+
+/**
+ * A bank may have the same remark at every question.
+ * @param {Remark[]} remarks
+ */
+function linesBySentence(remarks) {
+  /** @type {Map<string, number[]>} */
+  const groups = new Map();
+  for (const each of [...remarks].sort((a, b) => a.line - b.line)) {
+    const sentence = sentenceOf(each);
+    const lines = groups.get(sentence) ?? [];
+    if (lines.at(-1) !== each.line) lines.push(each.line);
+    groups.set(sentence, lines);
+  }
+  return [...groups];
+}
 
 /** @param {Remark} remark */
 const sentenceOf = ({ code, parameters }) =>

@@ -3,43 +3,61 @@ import { useEffect, useState } from "preact/hooks";
 import { icon } from "../board/draw.js";
 import { fullNameOf } from "../board/names.js";
 import { html } from "../html.js";
-import { ROOT } from "../root.js";
 import { byName, calendarDayOf, sets as words } from "../words.js";
+import { OWN_ADDRESS, Unreachable, useAddress, whyOutdated } from "./cards.js";
 import { membersOf, useAct } from "./data.js";
 import { Bar, Dialog, Frame, Refusal } from "./frame.js";
 import { Square } from "./projector.js";
 
-/** @import { BodyProps, PageProps, PersonalLink, PersonalLinks } from "./types.js" */
+/** @import { Action, BodyProps, PageProps, PersonalLink, PersonalLinks, StudentsAddress } from "./types.js" */
 
 /** @param {PageProps} props */
 export const Page = ({ parts: [classroomId], ...others }) =>
   html`<${Frame} Body=${Links} classroomId=${classroomId} ...${others} />`;
 
 /**
+ * Issues the missing links. Outdated cards wait for the teacher: new links end the warnings on her other pages.
+ * @param {BodyProps} props
+ * @param {Action} action
+ * @param {StudentsAddress} [target]
+ */
+function useLinks({ found }, action, target) {
+  const [issued, setIssued] = useState(/** @type {PersonalLinks | undefined} */ (undefined));
+  const [newIds, setNewIds] = useState(/** @type {string[]} */ ([]));
+  const outdated = whyOutdated(found.join, target);
+  /** @param {string[]} replaced */
+  const issue = async (replaced) => {
+    const fields = { replace_student_ids: replaced, address: OWN_ADDRESS };
+    const done = await action.act("issue_links", fields);
+    if (!done) return;
+    const added = done.links.filter((each) => outdated || each.is_new);
+    setNewIds((known) => [...known, ...added.map((each) => each.student_id)]);
+    setIssued(done);
+  };
+  const ids = membersOf(found).map((each) => each.studentId);
+  const isReady = Boolean(target) && !outdated;
+  useEffect(() => void (isReady && issue([])), [ids.join("\n"), isReady]);
+  return { issued: outdated ? undefined : issued, newIds, outdated, issue };
+}
+
+/**
  * The screen shows a link only on request: the class may be looking at it.
  * @param {BodyProps} props
  */
 function Links(props) {
-  const { socket, found, classroomId, className } = props;
+  const { socket, classroomId, className } = props;
   const action = useAct(socket, classroomId);
-  const [issued, setIssued] = useState(/** @type {PersonalLinks | undefined} */ (undefined));
+  const { target, refusal } = useAddress(props);
+  const { issued, newIds, outdated, issue } = useLinks(props, action, target);
   const [openId, open] = useState("");
-  /** @param {string[]} replaced */
-  const issue = async (replaced) => {
-    const fields = { replace_student_ids: replaced, address: location.origin + ROOT };
-    const done = await action.act("issue_links", fields);
-    if (done) setIssued(done);
-    return done;
-  };
-  const ids = membersOf(found).map((each) => each.studentId);
-  useEffect(() => void issue([]), [ids.join("\n")]);
   const links = [...(issued?.links ?? [])].sort((a, b) =>
     byName(fullNameOf(a.student_id), fullNameOf(b.student_id)),
   );
   const chosen = links.find((each) => each.student_id === openId);
-  /** @param {string} id */
-  const replace = async (id) =>
-    confirm(words.reallyReplace(fullNameOf(id))) && (await issue([id])) && open(id);
+  const newNames = links
+    .filter((each) => newIds.includes(each.student_id))
+    .map((each) => fullNameOf(each.student_id));
+  const replace = () => confirm(words.reallyReplace(fullNameOf(openId))) && issue([openId]);
   return html`<${Bar} ...${props} here=${words.personalLinks} />
     <main class="narrow personal">
       <section class="stack on-screen">
@@ -48,8 +66,14 @@ function Links(props) {
           <button class="main" disabled=${!links.length} onClick=${() => print()}>${icon("print")} ${words.printCards}</button>
         </header>
         <p>${words.linksHelp}</p>
-        <${Refusal} refusal=${action.refusal} />
-        ${issued?.is_local && html`<p class="box"><mark>${words.linksLocal}</mark></p>`}
+        <${Refusal} refusal=${refusal ?? (chosen ? null : action.refusal)} />
+        <${Unreachable} target=${target} />
+        ${
+          outdated &&
+          html`<div class="box stack"><p><mark>${outdated}</mark></p>
+          <p><button class="main" disabled=${action.isBusy} onClick=${() => issue([])}>${words.makeCards}</button></p></div>`
+        }
+        ${newNames.length > 0 && html`<p class="box"><b>${newNames.length < links.length ? words.linksNew(newNames) : words.allLinksNew}</b></p>`}
         ${issued && !links.length && html`<p class="box">${words.noStudents}</p>`}
         ${
           links.length > 0 &&
@@ -57,7 +81,6 @@ function Links(props) {
             ({ student_id: id }, at) => html`<li key=${id}>
             <b id=${`link-${at}`}><bdi>${fullNameOf(id)}</bdi></b>
             <button aria-describedby=${`link-${at}`} onClick=${() => open(id)}>${words.showLink}</button>
-            <button class="bare" aria-describedby=${`link-${at}`} disabled=${action.isBusy} onClick=${() => replace(id)}>${words.replaceLink}</button>
           </li>`,
           )}</ul>
           <p class="soft">${words.linksUntil(calendarDayOf(issued?.end_ms))}</p>`
@@ -65,7 +88,7 @@ function Links(props) {
       </section>
       <ul class="cards on-paper">${(chosen ? [chosen] : links).map((each) => html`<${Card} key=${each.student_id} link=${each} className=${className} />`)}</ul>
     </main>
-    ${chosen && html`<${OneLink} link=${chosen} onClose=${() => open("")} />`}`;
+    ${chosen && html`<${OneLink} link=${chosen} isNew=${newIds.includes(openId)} action=${action} onReplace=${replace} onClose=${() => open("")} />`}`;
 }
 
 /** @param {{ link: PersonalLink, className: string }} props */
@@ -79,9 +102,10 @@ const Card = ({ link, className }) => html`<li>
   <small translate="no">${link.url}</small>
 </li>`;
 
-/** @param {{ link: PersonalLink, onClose: () => void }} props */
-function OneLink({ link, onClose }) {
+/** @param {{ link: PersonalLink, isNew: boolean, action: Action, onReplace: () => void, onClose: () => void }} props */
+function OneLink({ link, isNew, action, onReplace, onClose }) {
   const [isCopied, setCopied] = useState(false);
+  useEffect(() => setCopied(false), [link.url]);
   /** A page without TLS has no `navigator.clipboard`. @param {Event & { target: HTMLElement }} event */
   const copy = async ({ target }) => {
     target.closest("dialog")?.querySelector("textarea")?.select();
@@ -99,8 +123,10 @@ function OneLink({ link, onClose }) {
       <p class="do">
         <button class="main" onClick=${copy}>${words.copyLink}</button>
         <button onClick=${() => print()}>${icon("print")} ${words.printCard}</button>
-        <span role="status">${isCopied && words.copied}</span>
+        <button class="bare" disabled=${action.isBusy} onClick=${onReplace}>${words.replaceLink}</button>
+        <span role="status">${isCopied ? words.copied : isNew && words.linkIsNew}</span>
       </p>
+      <${Refusal} refusal=${action.refusal} />
     </div>
   <//>`;
 }

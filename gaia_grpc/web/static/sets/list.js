@@ -5,6 +5,7 @@ import { pageAddress } from "../cell.js";
 import { hasDecimalComma } from "../csv.js";
 import { html } from "../html.js";
 import { byName, dayOf, sets as words } from "../words.js";
+import { PrintReminder, usesLinks } from "./cards.js";
 import {
   CHOICE,
   CLOSED,
@@ -20,7 +21,7 @@ import {
 import { Confirm, SignAllOut } from "./devices.js";
 import { warningOf } from "./expiry.js";
 import { Bar, Frame, LetJoin, Nameless, Refusal } from "./frame.js";
-import { stateOf, usesLinks } from "./homework.js";
+import { confirmOpening, stateOf } from "./homework.js";
 import { CloseSet, restraintsOf } from "./lead.js";
 import { classLine, Label, standingsOf, usesOwnPage } from "./presence.js";
 import { triesOf } from "./progress.js";
@@ -69,6 +70,7 @@ function List(props) {
       <section class="stack">
         <header class="do"><h1>${words.listTitle}</h1>${sets.length > 0 && html`<a class="button" href=${pageAddress("results", classroomId)}>${icon("weeks")} ${words.results}</a>${create}`}</header>
         <${Refusal} refusal=${action.refusal} />
+        <${PrintReminder} ...${props} />
         <${Confirm} ...${props} look="box stack" />
         ${
           sets.length
@@ -89,6 +91,7 @@ function Row({ socket, found, set, tries, action, go }) {
   const { classroomId, setId, title, state, questionIds = [] } = set;
   const warning = warningOf(set, socket.now());
   const open = async () =>
+    confirmOpening(set) &&
     (await action.act("set_state", { set_id: setId, state: OPEN })) &&
     go(pageAddress("sets", classroomId, setId));
   return html`<li>

@@ -42,7 +42,7 @@ export function standingsOf(found, tries, set) {
     const hasBegun = left.length < asked.length;
     const hasAll = hasBegun && left.every((each) => ended.includes(each));
     const isDone = state !== "out" && hasAll && !typed.length;
-    return { state, place, writing: typed, hasBegun, isDone, sinceMs: since_ms };
+    return { state, place, writing: typed, hasBegun, hasAll, isDone, sinceMs: since_ms };
   };
 }
 

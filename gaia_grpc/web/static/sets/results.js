@@ -13,7 +13,7 @@ import { Bar, Frame, Refusal } from "./frame.js";
 /** @import { BodyProps, PageProps, QuestionSet, Refused, ScoreCell, ScoreRow, Scores, Socket } from "./types.js" */
 
 const REFRESH_MS = 30_000;
-const SETS_A_PAGE = 8; // as many as fit across a sheet of paper
+const SETS_A_PAGE = 7; // as many as fit across a sheet of paper
 
 /** @param {PageProps} props */
 export const Page = ({ parts: [classroomId], ...others }) =>
@@ -63,6 +63,7 @@ function Results(props) {
     });
     if (done) saveCsv(`${className} - ${words.results}`, done.csv);
   };
+  const columns = [...sets.entries()].reverse();
   const starts = sets.map((_, at) => at).filter((at) => at % SETS_A_PAGE === 0);
   return html`<${Bar} ...${props} here=${words.results} />
     <main class="results">
@@ -75,30 +76,40 @@ function Results(props) {
       ${!sets.length && !refusal && html`<p class="box">${scores ? words.noResults : common.connecting}</p>`}
       ${
         sets.length > 0 &&
-        html`<div class="sheet on-screen" role="group" aria-label=${words.results} tabindex="0"><${Table} sets=${sets} students=${students} first=${0} /></div>
-        <div class="on-paper">${starts.map((at) => html`<${Table} key=${at} sets=${sets.slice(at, at + SETS_A_PAGE)} students=${students} first=${at} />`)}</div>`
+        html`<div class="sheet on-screen" role="group" aria-label=${words.results} tabindex="0"><${Table} sets=${sets} columns=${columns} students=${students} /></div>
+        <div class="on-paper">${starts.map((at) => html`<${Table} key=${at} sets=${sets} columns=${columns.slice(at, at + SETS_A_PAGE)} students=${students} />`)}</div>`
       }
       ${scores && html`<${Notes} scores=${scores} now=${socket.now()} />`}
     </main>`;
 }
 
-/** @param {{ sets: QuestionSet[], students: ScoreRow[], first: number }} props */
-const Table = ({ sets, students, first }) => html`<table>
+/**
+ * Counts the sets that a student's total could cover.
+ * @param {QuestionSet[]} sets
+ * @param {ScoreCell[]} cells
+ */
+const countGiven = (sets, cells) =>
+  sets.filter((each, at) => !each.dueMs && cells[at]?.[0] !== "unknown").length;
+
+/** @param {{ sets: QuestionSet[], columns: [at: number, set: QuestionSet][], students: ScoreRow[] }} props */
+const Table = ({ sets, columns, students }) => html`<table>
   <thead><tr>
     <th scope="col">${words.columns.name}</th>
     <th scope="col" class="total">${words.total}</th>
-    ${sets.map(
-      (each) => html`<th scope="col" key=${each.setId}>
+    <th scope="col" class="sets-done">${words.cells.sets_done}</th>
+    ${columns.map(
+      ([, each]) => html`<th scope="col" key=${each.setId}>
       <a href=${pageAddress("sets", each.classroomId, each.setId)} title=${each.title} dir="auto">${each.title}</a>
-      <small>${dateOf(timeOf(each))}${each.state === OPEN && ` · ${words.states[OPEN]}`}</small>
+      <small>${dateOf(timeOf(each))}${each.state === OPEN && ` · ${each.dueMs ? words.notInTotal : words.states[OPEN]}`}</small>
     </th>`,
     )}
   </tr></thead>
   <tbody>${students.map(
-    ({ student_id: id, total: [, right, outOf], cells }) => html`<tr key=${id}>
+    ({ student_id: id, total: [done, right, outOf], cells }) => html`<tr key=${id}>
     <th scope="row"><bdi>${fullNameOf(id)}</bdi></th>
     <td class="total">${outOf > 0 && html`<b>${right}</b>/${outOf}`}</td>
-    ${sets.map((each, at) => html`<${Cell} key=${each.setId} cell=${cells[first + at]} href=${pageAddress("sets", each.classroomId, each.setId, id)} />`)}
+    <td class="sets-done">${words.countOf(done, countGiven(sets, cells))}</td>
+    ${columns.map(([at, each]) => html`<${Cell} key=${each.setId} cell=${cells[at]} href=${pageAddress("sets", each.classroomId, each.setId, id)} />`)}
   </tr>`,
   )}</tbody>
 </table>`;

@@ -69,7 +69,18 @@
 /**
  * @typedef {{ studentId: string, name?: string, hold?: { startMs: string }, waits?: boolean }} Member
  * @typedef {{ classroomId: string, name?: string, studentIds?: string[] }} Classroom
- * @typedef {{ code?: object, members?: Member[], joinCodes?: boolean, ownClasses?: boolean }} Join
+ */
+/**
+ * @typedef {object} Join
+ * @property {object} [code]
+ * @property {Member[]} [members]
+ * @property {boolean} [joinCodes]
+ * @property {boolean} [ownClasses]
+ * @property {boolean} [outsideLesson]
+ * @property {string} [answerRetentionMs]
+ * @property {string} [linksEndMs]
+ * @property {boolean} [linksEnded]
+ * @property {string} [linksAddress]
  */
 
 // What the socket sends.
@@ -123,7 +134,8 @@
  * @typedef {[setsDone: number, right: number, outOf: number, unmarked: number]} Total
  * @typedef {{ student_id: string, total: Total, cells: ScoreCell[] }} ScoreRow
  * @typedef {{ sets: QuestionSet[], students: ScoreRow[], deleted_sets: number }} Scores
- * @typedef {{ student_id: string, url: string, qr: string[] }} PersonalLink
+ * @typedef {{ student_id: string, url: string, qr: string[], is_new: boolean }} PersonalLink
+ * @typedef {{ address: string, is_local: boolean, is_private: boolean }} StudentsAddress
  * @typedef {{ links: PersonalLink[], end_ms: number, is_local: boolean }} PersonalLinks
  * @typedef {{ classroom_id: string, set_id: string }} SetCopy
  */
@@ -138,6 +150,7 @@
  * @property {{ classroom_id: string }} put_own_class
  * @property {Scores} read_results
  * @property {{ csv: string }} export_results
+ * @property {StudentsAddress} read_address
  * @property {PersonalLinks} issue_links
  * @property {{ copies: SetCopy[] }} find_copies
  * @property {object} assign_set
@@ -194,7 +207,8 @@
  * @property {{ setId: string, questionId: string, number: number } | null} place The question on her screen.
  * @property {string[]} writing The questions with text that she can still hand in.
  * @property {boolean} hasBegun
- * @property {boolean} isDone
+ * @property {boolean} hasAll She has answered every question that takes answers.
+ * @property {boolean} isDone She also is in, and writes nothing more.
  * @property {number} sinceMs
  */
 /**
