@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from hashlib import sha256
 from ipaddress import ip_address
 from typing import Any
 from urllib.parse import urlsplit
@@ -14,6 +15,7 @@ from gaia_grpc.web.join.codes import link_path
 from gaia_grpc.web.messages import Request
 from gaia_grpc.web.topics.projector import is_local, qr_rows, students_address
 
+_STORED_CHARACTERS = 280
 _PRIVATE_DOMAINS = (
     ".corp", ".fritz.box", ".home", ".home.arpa", ".intern", ".internal", ".intranet", ".lan",
     ".local", ".localdomain", ".localhost",
@@ -29,12 +31,23 @@ def is_private(address: str) -> bool:
         return "." not in host or host.endswith(_PRIVATE_DOMAINS)
 
 
+def _links_address(address: str, config: WebConfig) -> str:
+    """Returns what the cluster stores. It names the key too, since another key ends all cards."""
+    fingerprint = sha256(link_path(config.pass_key, "").encode()).hexdigest()[:8]
+    return f"{address[:_STORED_CHARACTERS]}#{fingerprint}"
+
+
 async def read_address(
     client: Client, visitor: Visitor, request: Request, config: WebConfig
 ) -> dict[str, Any]:
     """Returns where new links would lead."""
     address = students_address(request, config)
-    return {"address": address, "is_local": is_local(address), "is_private": is_private(address)}
+    return {
+        "address": address,
+        "is_local": is_local(address),
+        "is_private": is_private(address),
+        "links_address": _links_address(address, config),
+    }
 
 
 async def issue_links(
@@ -47,7 +60,7 @@ async def issue_links(
     await client.joining.issue_links(
         classroom_id,
         replace=request.texts("replace_student_ids"),
-        address=address,
+        address=_links_address(address, config),
         request_id=request.text("request_id"),
     )
     found, links = await client.joining.links(classroom_id), []

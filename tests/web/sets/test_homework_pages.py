@@ -94,15 +94,19 @@ async def test_private_addresses_are_told_from_public_ones():
     assert [each for each in private + public if is_private(f"http://{each}")] == private
 
 
-async def test_a_changed_address_and_a_new_student_need_new_cards(school):
+async def test_a_changed_address_or_key_and_a_new_student_need_new_cards(school):
     room = await make_room(school.client, "moved", ["Ana", "María de los Ángeles Fernández"])
     await school.client.joining.issue_links(room.classroom_id, address="https://old.example")
     async with school.teach(f"/sets/{room.classroom_id}", "moved", **PHONE) as kim:
         await make_new_cards(kim.page, "cards lead to https://old.example")
-        await school.client.own_classes.update(room.classroom_id, add=["Ben"])
+        await school.client.own_classes.change(room.classroom_id, add_names=["Ben"])
         await kim.page.get_by_text("New links: Ben.").wait_for()
         buttons = await kim.page.locator(".rows button").all()
         assert len({(await each.bounding_box())["x"] for each in buttons}) == 1
+    with WebProcess(school.cluster.addresses) as web:
+        link = f"{web.origin}/sets/{room.classroom_id}#{web.tokens.teacher}"
+        async with visit(school.browser, link, "moved") as kim:
+            await expect(kim.page.locator(".reminder")).to_contain_text("cards no longer work")
 
 
 async def test_after_a_restore_at_a_private_address_the_pages_warn_of_both(school, tmp_path):

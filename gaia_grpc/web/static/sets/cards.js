@@ -40,8 +40,11 @@ export function useAddress({ socket, state, classroomId }) {
  */
 export function whyOutdated({ linksEnded, linksAddress }, target) {
   if (linksEnded) return words.cardsEnded;
-  const hasMoved = linksAddress && target && linksAddress !== target.address;
-  return hasMoved ? words.cardsMoved(linksAddress, target.address) : "";
+  if (!linksAddress || !target) return "";
+  const [address, key] = target.links_address.split("#");
+  const [oldAddress, oldKey = key] = linksAddress.split("#");
+  if (oldKey !== key) return words.cardsEnded;
+  return oldAddress === address ? "" : words.cardsMoved(oldAddress, address);
 }
 
 /** @param {{ target?: StudentsAddress }} props */

@@ -135,7 +135,7 @@
  * @typedef {{ student_id: string, total: Total, cells: ScoreCell[] }} ScoreRow
  * @typedef {{ sets: QuestionSet[], students: ScoreRow[], deleted_sets: number }} Scores
  * @typedef {{ student_id: string, url: string, qr: string[], is_new: boolean }} PersonalLink
- * @typedef {{ address: string, is_local: boolean, is_private: boolean }} StudentsAddress
+ * @typedef {{ address: string, links_address: string, is_local: boolean, is_private: boolean }} StudentsAddress
  * @typedef {{ links: PersonalLink[], end_ms: number, is_local: boolean }} PersonalLinks
  * @typedef {{ classroom_id: string, set_id: string }} SetCopy
  */

@@ -1024,7 +1024,7 @@ export const sets = {
   linksHelp: "Jedes Kind bekommt einen Link für alle Hausaufgaben dieser Klasse. Er gilt auf jedem Gerät und öffnet nur die eigene Arbeit. Dieser Server muss von zu Hause erreichbar sein.",
   linksLocal: "Diese Links funktionieren nur auf diesem Computer. Bitten Sie Ihre IT um eine Adresse, die von zu Hause erreichbar ist.",
   linksPrivate: (address) => `Diese Links führen zu ${address} und funktionieren nur in diesem Netz. Bitten Sie Ihre IT um eine Adresse, die von zu Hause erreichbar ist.`,
-  cardsEnded: "Die gedruckten Karten gelten nicht mehr. Das geschieht, wenn ihre Links ablaufen oder GAIA aus einer Sicherung wiederhergestellt wird.",
+  cardsEnded: "Die gedruckten Karten gelten nicht mehr. Ihre Links sind abgelaufen, oder der Server wurde wiederhergestellt oder geändert.",
   cardsMoved: (old, now) => `Die gedruckten Karten führen zu ${old}, aber die Adresse ist jetzt ${now}. Sie gelten nur, solange die alte Adresse funktioniert.`,
   cardsMissing: "Diese Klasse hat keine gültigen Karten für ihre Hausaufgaben.",
   printNewCards: "Neue Karten drucken",

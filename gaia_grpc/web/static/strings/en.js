@@ -1039,7 +1039,7 @@ export const sets = {
   linksHelp: "Each student gets one link for all homework in this class. It works on any device, and opens only that student’s work. Students must be able to reach this server from home.",
   linksLocal: "These links work only on this computer. Ask your operator for an address that students can reach from home.",
   linksPrivate: (address) => `These links lead to ${address}, which works only in this network. Ask your operator for an address that students can reach from home.`,
-  cardsEnded: "The printed cards no longer work. This happens when their links expire, or when GAIA is restored from a backup.",
+  cardsEnded: "The printed cards no longer work. Their links have expired, or the server was restored or changed.",
   cardsMoved: (old, now) => `The printed cards lead to ${old}, but the address is now ${now}. They work only as long as the old address does.`,
   cardsMissing: "This class has no working cards for its homework.",
   printNewCards: "Print new cards",

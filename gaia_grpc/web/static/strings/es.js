@@ -1025,7 +1025,7 @@ export const sets = {
   linksHelp: "Cada estudiante recibe un enlace para todos los deberes de esta clase. Funciona en cualquier dispositivo y solo abre su propio trabajo. Este servidor debe ser accesible desde casa.",
   linksLocal: "Estos enlaces solo funcionan en este ordenador. Pide al servicio técnico una dirección accesible desde casa.",
   linksPrivate: (address) => `Estos enlaces llevan a ${address}, que solo funciona en esta red. Pide al servicio técnico una dirección accesible desde casa.`,
-  cardsEnded: "Las tarjetas impresas ya no funcionan. Ocurre cuando sus enlaces caducan o cuando GAIA se restaura desde una copia de seguridad.",
+  cardsEnded: "Las tarjetas impresas ya no funcionan. Sus enlaces han caducado, o el servidor se ha restaurado o cambiado.",
   cardsMoved: (old, now) => `Las tarjetas impresas llevan a ${old}, pero la dirección es ahora ${now}. Solo sirven mientras funcione la dirección anterior.`,
   cardsMissing: "Esta clase no tiene tarjetas válidas para sus deberes.",
   printNewCards: "Imprimir tarjetas nuevas",
