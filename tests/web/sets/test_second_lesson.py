@@ -62,7 +62,7 @@ async def test_all_pages_agree_on_who_is_where_and_closing_names_who_may_still_a
         await expect(asked).to_have_text(["Still writing: Eli."])
         for button in ("Not yet", "Close the set", "Close it now"):
             await press(page, button)
-        await expect(page.get_by_role("status")).to_have_text("Closed")
+        await expect(page.get_by_role("status")).to_have_text("Closed · 1 of 6 done")
 
 
 async def test_names_and_a_pause_can_be_ended_while_no_lesson_is_on_record(school):

@@ -49,7 +49,9 @@ async def check_grid(school, *, is_open=True):
         heads += ["hard" for each in ledger.hard() if each[0] == number]
     await expect_rows(page, "sheet", rows)
     await shows(page, "thead th > :not(a)", heads)
-    await shows(page, ".state > p", [f"Open · {ledger.who_is_in()}" if is_open else "Closed"])
+    done = sum(len(ledger.counted(name=name)) == len(QUESTIONS) for name in ledger.names)
+    closed = f"Closed · {done} of {len(ledger.names)} done"
+    await shows(page, ".state > p", [f"Open · {ledger.who_is_in()}" if is_open else closed])
     (worst, *others), advice = hard_lines(ledger.hard())
     await shows(page, ".hard :is(h2, p, li)", [worst, advice, *others])
 
