@@ -26,7 +26,7 @@ MUTANTS = (
         "written",
         "a closed set keeps the summary of another device",
         "gaia_grpc/state/joining/work.py",
-        " and known[1] == edges",
+        " and known[1] == view",
         "",
         (NEXT_LESSON + "test_a_mark_after_the_bell_arrives",),
     ),

@@ -16,8 +16,6 @@ from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.commands import SCIENCE_LEVEL
 from gaia_grpc.state.base.refusal import Refused
 
-APP: Final = OWN_APP
-"""The only app that hands in answers to a set."""
 MIN_CHOICES: Final = 2
 _FORMS: Final = {
     answer_pb2.NUMBER_FORM_DECIMAL: written_numbers.DECIMAL,
@@ -39,7 +37,7 @@ def parts_of(
         form.number.MergeFrom(
             answer_pb2.NumberRule(tolerance=rule.tolerance, unit=rule.unit, form=rule.form)
         )
-    content = PutQuestion(classroom_id=classroom_id, app_name=APP, text=given.text)
+    content = PutQuestion(classroom_id=classroom_id, app_name=OWN_APP, text=given.text)
     if kind != FREE:
         content.references.extend(given.references)
         content.hint = given.hint
