@@ -17,7 +17,13 @@ import gaia_grpc.app
 from gaia_grpc.app import App, step
 from gaia_grpc.client import Fail, current_job
 from gaia_grpc.client._typed._codec import TypedCodec
-from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskFailedError, UndecodableError
+from gaia_grpc.errors import (
+    ConfigError,
+    FailedPreconditionError,
+    InvalidArgumentError,
+    TaskFailedError,
+    UndecodableError,
+)
 
 
 @dataclass
@@ -84,6 +90,8 @@ def test_a_wrong_declaration_is_refused():
             App().task("grade")(function)
     with pytest.raises(ConfigError, match="name the task"):
         App().task(print)
+    with pytest.raises(ConfigError, match="spec"):
+        App().schedule("nightly", invert, every=5)
 
 
 async def test_a_second_local_run_is_a_retry():
@@ -133,6 +141,21 @@ async def twice():
     await step("a", int)
 
 
+async def raise_the_error_of_a_child():
+    raise (await invert.map("a", [0]))[0]
+
+
+async def test_a_plain_task_has_no_steps_and_a_local_one_no_cluster():
+    @App().task("plain")
+    def plain(enqueues: bool) -> None:
+        _ = invert.enqueue_blocking(1) if enqueues else step("a", int)
+
+    with pytest.raises(Fail, match="only in an async function"):
+        await plain.local(False)
+    with pytest.raises(FailedPreconditionError, match="calls no cluster"):
+        await plain.local(True)
+
+
 NUMBERS = [1, 2]
 
 
@@ -140,6 +163,9 @@ NUMBERS = [1, 2]
     ("body", "text"),
     [
         (twice, "used twice"),
+        (raise_the_error_of_a_child, "ZeroDivisionError"),
+        (lambda: invert.handle("t-1").result(), "task.map"),
+        (lambda: step("a", invert, 1), "task.map"),
         (lambda: step("a", lambda: Essay(Text="")), "return annotation"),
         (lambda: step("a", lambda: "x" * (1 << 20)), "1 MiB"),
         (lambda: step("a", invert.map, "b", [1]), "outside its steps"),

@@ -10,8 +10,8 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, step
-from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job
-from gaia_grpc.errors import TaskCancelledError, TaskFailedError
+from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, new_task
+from gaia_grpc.errors import ConfigError, PermissionDeniedError, TaskCancelledError, TaskFailedError
 from tests.support.served_peer import TIMEOUT_S, eventually
 
 
@@ -225,3 +225,15 @@ async def test_headers_carry_the_trace_and_idempotency_ignores_them(rig):
             tasks += [await rig.tasks.enqueue("traced", idempotency_key="k", request_id=request_id)]
     async with rig.worker():
         assert [(await rig.wait(each)).result for each in tasks] == [b"7"] * 3
+
+
+async def test_a_bad_schedule_is_named_and_that_of_another_owner_stops_no_worker(rig, caplog):
+    async def deny(*arguments, **options):
+        raise PermissionDeniedError("the schedule belongs to another principal")
+
+    rig.app.schedule("nightly", new_task("report"), cron="soon")
+    with pytest.raises(ConfigError, match=r"schedule nightly: .*cron"):
+        await rig.app.register(Worker(rig.client, name="w"))
+    rig.client.schedules.put = deny
+    await rig.app.register(Worker(rig.client, name="w"))
+    assert "schedule 'nightly' is unchanged" in caplog.text

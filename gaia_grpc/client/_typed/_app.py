@@ -11,11 +11,12 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._typed._caller import Caller
 from gaia_grpc.client._typed._task import A, R, Task
+from gaia_grpc.client.attempts import LOG
 from gaia_grpc.client.calls._arguments import Seconds
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.worker import Worker
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, InvalidArgumentError, PermissionDeniedError
 
 
 class Decorator(Protocol):
@@ -59,6 +60,8 @@ class App:
 
     def schedule(self, name: str, task: task_pb2.NewTask, **options: Any) -> None:
         """Declares a schedule, which each worker puts when it starts; see `SchedulesApi.put`."""
+        if type(task) is not task_pb2.NewTask:
+            raise ConfigError(f"the schedule {name} needs task.spec(argument)")
         self._schedules[name] = task, options
 
     async def register(self, worker: Worker) -> None:
@@ -68,7 +71,12 @@ class App:
             worker.task(name, timeout=timeout)(task._handler)
             worker._handlers[name] = replace(worker._handlers[name], is_free=task._is_flow)
         for name, (spec, options) in self._schedules.items():
-            await worker._client.schedules.put(name, spec, **options)
+            try:
+                await worker._client.schedules.put(name, spec, **options)
+            except PermissionDeniedError as error:  # another replica owns it, and will update it
+                LOG.warning("schedule %r is unchanged: %s", name, error.message)
+            except InvalidArgumentError as error:
+                raise ConfigError(f"schedule {name}: {error.message}") from error
 
     def close(self) -> None:
         """Closes the callers' connection. The next call opens a new one."""

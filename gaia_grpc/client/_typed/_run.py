@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 import json
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any, NoReturn, ParamSpec, TypeVar, overload
@@ -28,6 +28,7 @@ T = TypeVar("T")
 P = ParamSpec("P")
 
 FROM_START = "`gaia tasks requeue --from-start` discards what the task has stored"
+ONE_CHILD = "to run a task, write [result] = await task.map(name, [argument])"
 current_run: ContextVar[Run | None] = ContextVar("gaia_run", default=None)
 
 
@@ -149,19 +150,21 @@ class Run:
 
 
 @overload
-async def step(
+def step(
     name: str, function: Callable[P, Awaitable[T]], /, *args: P.args, **kwargs: P.kwargs
-) -> T: ...
+) -> Coroutine[Any, Any, T]: ...
 @overload
-async def step(name: str, function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T: ...
-async def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
+def step(
+    name: str, function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs
+) -> Coroutine[Any, Any, T]: ...
+def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
     """Calls the function and stores its value, unless an earlier attempt has finished this step.
 
     The name must be unique in its task. The function's return annotation gives the encoding. A
     plain function runs in a thread. Outside a task, this only calls the function.
     """
     if not callable(function):
-        raise Fail("pass the function and its arguments: step(name, function, *arguments)")
+        raise Fail(f"write step(name, function, *arguments); {ONE_CHILD}")
 
     async def call() -> Any:
         if inspect.iscoroutinefunction(function):
@@ -170,7 +173,7 @@ async def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs:
         return await value if inspect.isawaitable(value) else value
 
     if (run := current_run.get()) is not None:
-        return await run.step(name, result_codec(function), call)
+        return run.step(name, result_codec(function), call)
     if current.get(None) is not None:
         raise Fail("steps are stored only in an async function of @app.task or @app.flow")
-    return await call()
+    return call()

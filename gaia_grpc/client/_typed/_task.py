@@ -16,7 +16,7 @@ from gaia_grpc.client._typed._caller import Caller
 from gaia_grpc.client._typed._children import MAX_BATCH_TASKS, Children
 from gaia_grpc.client._typed._codec import codec_of
 from gaia_grpc.client._typed._local import LocalChildren, LocalClaim, run_locally
-from gaia_grpc.client._typed._run import Run, current_run
+from gaia_grpc.client._typed._run import ONE_CHILD, Run, current_run
 from gaia_grpc.client.calls._arguments import Seconds
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import Codec
@@ -55,6 +55,8 @@ class TaskHandle(Generic[R]):
         self._caller, self._codec = caller, codec
 
     def _result(self, timeout: Seconds | None) -> Callable[[Client], Awaitable[R]]:
+        if (run := current_run.get()) is not None and run.children is not None:
+            raise Fail(f"a flow that waits for a handle would block its worker; {ONE_CHILD}")
         return lambda client: client.tasks.result(self.task_id, codec=self._codec, timeout=timeout)
 
     async def result(self, *, timeout: Seconds | None = None) -> R:
@@ -168,7 +170,12 @@ class Task(Generic[A, R]):
         if self._is_flow:
             children = LocalChildren(claim) if isinstance(claim, LocalClaim) else Children(claim)
         call = call or self._function(self._argument.decode(job.payload))
-        return self._encode(await Run(claim, children).drive(call))
+        try:
+            return self._encode(await Run(claim, children).drive(call))
+        except TaskOutcomeError as error:
+            if self._is_flow:  # a retry would get the same error from its child
+                raise Fail(error.message) from error
+            raise
 
     def _run_plain(self, job: AnyJob) -> bytes | Awaitable[bytes]:
         current_run.set(None)
