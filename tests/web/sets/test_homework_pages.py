@@ -154,7 +154,7 @@ async def test_due_dates_leave_a_week_for_marking_and_expired_cards_are_reported
                 await expect(dialog).not_to_contain_text("first mark the answers")
                 assert await days_offered(page) == 27
                 await client.cluster.update_settings({"answer.retention": "90d"})
-                await expect(dialog).not_to_contain_text("The latest day")
+                await expect(dialog).not_to_contain_text("a week to mark")
                 assert await days_offered(page) == 60
                 await client.cluster.update_settings({"answer.retention": "5d"})
                 await expect(dialog).to_contain_text("less than a week")
@@ -181,6 +181,8 @@ async def test_results_begin_with_the_newest_set_and_leave_running_homework_out(
         await expect(page.locator(".on-screen thead th").last).to_contain_text("not in the total")
         await page.emulate_media(media="print")
         assert await page.locator(".on-paper").evaluate(BROKEN_WORDS) == []
+        overflow = "(all) => all.map((each) => each.scrollHeight - each.clientHeight)"
+        assert max(await page.locator(".on-paper th").evaluate_all(overflow)) <= 1
         assert await page.evaluate("document.documentElement.scrollWidth") <= paper["width"]
 
 

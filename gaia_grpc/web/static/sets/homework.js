@@ -122,9 +122,9 @@ function DueDate(props) {
           min=${fieldsOf(now).day} max=${fieldsOf(latest.dayMs).day} /></label>
         <label><b>${words.dueTime}</b><input type="time" name="time" required defaultValue=${first.time} /></label>
       </div>
-      ${latest.reason}
       <p>${words.homeworkHelp}${usesLinks(found, classroomId) && ` ${words.homeworkLinks}`}</p>
       ${usesLinks(found, classroomId) && html`<${Unreachable} target=${target} />`}
+      ${latest.reason}
       ${set.revealedQuestionIds && html`<p><mark>${words.someEnded(set.revealedQuestionIds.length)}</mark></p>`}
       ${hasShownRight(set) && html`<p><mark>${words.mayHaveSeen}</mark></p>`}
       <${Refusal} refusal=${action.refusal} />

@@ -978,7 +978,7 @@ export const sets = {
   dueTime: "Bis",
   homeworkUntil: (day, time) => `Hausaufgabe bis ${day}, ${time}`,
   homeworkHelp: "Das Blatt ist bis dahin offen und schließt sich dann von selbst.",
-  latestDay: (day) => `Der späteste Tag ist der ${day}. So bleibt Ihnen eine Woche zum Bewerten, bevor Texte gelöscht werden.`,
+  latestDay: (day) => `Sie können einen Tag bis zum ${day} wählen. So bleibt Ihnen eine Woche zum Bewerten, bevor Texte gelöscht werden.`,
   littleTime: (day) => `Texte werden ab dem ${day} gelöscht. Zum Bewerten bleibt Ihnen vielleicht weniger als eine Woche.`,
   markFirst: "Für einen späteren Tag bewerten Sie zuerst die offenen Antworten.",
   homeworkLinks: "Zu Hause öffnet es jedes Kind mit seinem persönlichen Link. Die Links können Sie danach drucken.",

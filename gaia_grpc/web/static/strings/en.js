@@ -993,7 +993,7 @@ export const sets = {
   dueTime: "Until",
   homeworkUntil: (day, time) => `Homework until ${day}, ${time}`,
   homeworkHelp: "The set is open until then, and closes by itself.",
-  latestDay: (day) => `The latest day is ${day}. That leaves you a week to mark texts before they are deleted.`,
+  latestDay: (day) => `You can choose a day up to ${day}. That leaves you a week to mark texts before they are deleted.`,
   littleTime: (day) => `Texts will be deleted starting on ${day}, so you may have less than a week to mark them.`,
   markFirst: "For a later day, first mark the answers that are waiting.",
   homeworkLinks: "At home, students open it with their personal links, which you can print next.",

@@ -979,7 +979,7 @@ export const sets = {
   dueTime: "Hasta las",
   homeworkUntil: (day, time) => `Deberes hasta el ${day}, ${time}`,
   homeworkHelp: "La actividad está abierta hasta entonces, y se cierra sola.",
-  latestDay: (day) => `El último día posible es el ${day}. Así tienes una semana para corregir los textos antes de que se borren.`,
+  latestDay: (day) => `Puedes elegir un día hasta el ${day}. Así tienes una semana para corregir los textos antes de que se borren.`,
   littleTime: (day) => `Los textos se borrarán a partir del ${day}, así que puedes tener menos de una semana para corregirlos.`,
   markFirst: "Para elegir un día posterior, corrige antes las respuestas pendientes.",
   homeworkLinks: "En casa, cada estudiante la abre con su enlace personal. Puedes imprimir los enlaces a continuación.",
