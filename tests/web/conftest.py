@@ -12,6 +12,10 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from tests.web.support import WebProcess, web_processes
 
+pytest.register_assert_rewrite(
+    "tests.web.sets.two_lessons.devices", "tests.web.sets.two_lessons.figures"
+)
+
 
 @dataclass(frozen=True, slots=True)
 class Site:

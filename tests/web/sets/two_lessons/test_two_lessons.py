@@ -15,9 +15,6 @@ from datetime import UTC, datetime
 import pytest
 
 pytest.importorskip("playwright.async_api")
-pytest.register_assert_rewrite(
-    "tests.web.sets.two_lessons.devices", "tests.web.sets.two_lessons.figures"
-)
 
 import httpx
 from gaia.access.v1 import access_pb2
