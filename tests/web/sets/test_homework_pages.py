@@ -87,6 +87,20 @@ async def test_the_grid_of_a_homework_counts_who_is_done_and_is_live_only_in_cla
         await expect(page.get_by_role("status")).to_have_text("Closed · 3 of 6 done")
 
 
+async def test_a_page_that_is_open_at_home_leaves_the_last_lesson_on_the_board(school):
+    room = await make_room(school.client, "evening", ["Ana", "Ben", "Cem"], QUESTIONS[2:4])
+    await room.join("Ana", "Ben")
+    for name in "Ana", "Ben":
+        await room.hand_in(name, 1, "0.92")
+    await school.client.joining.close(room.classroom_id)
+    await school.client.lessons.end(room.classroom_id)
+    await room.put_place("Cem", 1)
+    async with room.reporting(), school.teach(f"/class/{room.classroom_id}", "evening") as kim:
+        await expect(kim.page.locator("#room")).to_have_text("1 of 3 is in")
+        await give_homework(room)
+        await expect(kim.page.locator("#room")).to_have_text("2 of 3 took part")
+
+
 async def test_private_addresses_are_told_from_public_ones():
     private = ["192.168.7.20:80", "10.0.0.1", "172.16.0.1", "100.64.0.1", "[fd00::1]", "127.0.0.1"]
     private += ["laptop", "Laptop.LOCAL.", "gaia.home.arpa"]

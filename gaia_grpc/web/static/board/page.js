@@ -7,7 +7,7 @@ import { html } from "../html.js";
 import { useSet } from "../sets/data.js";
 import { Confirm } from "../sets/devices.js";
 import { restraintsOf } from "../sets/lead.js";
-import { classLine, standingsOf, usesOwnPage } from "../sets/presence.js";
+import { areAtHome, classLine, standingsOf, usesOwnPage } from "../sets/presence.js";
 import { hardQuestions, triesOf } from "../sets/progress.js";
 import { board as words, byName, common, exactTimeOf, sets, term, timeOf } from "../words.js";
 import { Cover, covered, setCovered, useCover } from "./cover.js";
@@ -126,7 +126,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
         : html`<${Next} work=${work} key=${classroomId} socket=${socket} students=${students} ended=${ended} stillAt=${stillAt} rowOf=${rowOf}
             inLine=${inLine} hard=${hard.filter(recent)} onShown=${(rows) => (shown.current = rows)} />`}
       <${Room} socket=${socket} classroomId=${classroomId} students=${students} openId=${openId} ended=${ended} stillAt=${stillAt} lostAt=${lostAt}
-        inLine=${inLine} restraints=${restraints} />
+        inLine=${inLine} restraints=${restraints} areAtHome=${ended && work && areAtHome(work)} />
     </main>
   </div>`;
 }

@@ -27,7 +27,7 @@ export function placeSeats(ids, plan) {
 
 export const columnsFor = (count) => (count <= 8 ? 4 : count <= 30 ? 6 : 10);
 
-export function Room({ socket, classroomId, students, openId, ended, stillAt, lostAt, inLine, restraints }) {
+export function Room({ socket, classroomId, students, openId, ended, stillAt, lostAt, inLine, restraints, areAtHome }) {
   const plan = planOf(classroomId);
   const byId = new Map(students.map((each) => [each.id, each]));
   const seats = placeSeats([...byId.keys()], plan);
@@ -51,7 +51,7 @@ export function Room({ socket, classroomId, students, openId, ended, stillAt, lo
   const hasStrips = !options.value.namesOnly && !ended;
   const atWork = words.room(students.filter((each) => isWorking(each, time.value)).length, students.length);
   // Students come in before their work begins the next lesson, and the teacher looks for who is missing.
-  const areBack = students.some(hasPage);
+  const areBack = !areAtHome && students.some(hasPage);
   const title = lostAt
     ? words.roomThen(present, timeOf(lostAt))
     : ended && !areBack
@@ -89,7 +89,7 @@ function seatState(student, ended, row, isStill) {
   const { state } = student;
   if (ended && worksAfter(student, ended)) return state === "work" ? "alone" : state;
   if (ended && !row && state === "gone") return "over";
-  if (row && ["work", "seen", "quiet", "gone", "blank", "in", "out"].includes(state)) return row.inVain ? "waited" : row.visits.length ? "visited" : "over";
+  if (row && ["work", "seen", "quiet", "gone", "blank", "in", "out", "online", "offline"].includes(state)) return row.inVain ? "waited" : row.visits.length ? "visited" : "over";
   return isStill && ["quiet", "gone"].includes(state) ? "still" : state;
 }
 

@@ -23,6 +23,21 @@ export const usesOwnPage = (found, classroomId) =>
     found.sets.size > 0);
 
 /**
+ * Returns whether open pages mean homework. Students from an LMS, or with their own devices, come
+ * to class without a code: only the set on their screens tells.
+ * @param {Found} found
+ */
+export function areAtHome({ join, sets, presence }) {
+  const open = [...sets.values()].filter((each) => each.state === OPEN);
+  const classwork = open.filter((each) => !each.dueMs);
+  return (
+    Boolean(join.outsideLesson) &&
+    classwork.length < open.length &&
+    !Object.values(presence).some((each) => placeOf(classwork, each.question_id))
+  );
+}
+
+/**
  * Returns how each student stands in `set`. Without one it is the set on her screen, or else all open ones.
  * @param {Found} found
  * @param {TriesOf} tries

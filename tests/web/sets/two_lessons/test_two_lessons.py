@@ -2,7 +2,6 @@
 
 With GAIA_LONG=1 every student has Chromium, and the clocks also move on to the evening.
 """
-# ruff: noqa: E402
 
 from __future__ import annotations
 
