@@ -105,6 +105,11 @@ def test_feedback_in_aiken_is_dropped_with_a_note(below):
     assert told(found.notes) == [(1, "feedback")]
 
 
+def test_feedback_may_stand_above_the_answer():
+    found = read_set("a.txt", PLANET.replace("ANSWER", "Feedback: A giant.\nANSWER").encode() * 2)
+    assert (found.questions, told(found.notes)) == ([PLANETS, PLANETS], [(1, "feedback")])
+
+
 def test_a_question_may_begin_like_feedback():
     found = read_set("a.txt", f"{PLANET}Solution: {PLANET}".encode())
     assert [each.text for each in found.questions] == [PLANETS.text, f"Solution: {PLANETS.text}"]

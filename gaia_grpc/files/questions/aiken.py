@@ -29,7 +29,7 @@ _LETTERS: Final = re.compile(r"[A-Z][.)]?(?:[ ,;]++[A-Z][.)]?)*+")
 
 def count_questions(text: str) -> int:
     """Counts the places at which an answer follows a choice."""
-    lines = [line for _, line in _lines(text)]
+    lines = [line for _, line in _lines(text) if not FEEDBACK_LABEL.match(line)]
     return sum(
         bool(_ANSWER.match(line) and _CHOICE.match(above)) for above, line in pairwise(lines)
     )
@@ -40,6 +40,8 @@ def read_aiken(text: str) -> Iterator[Draft | Remark]:
     first, block, lines = 0, list[str](), deque(_lines(text))
     while lines:
         number, line = lines.popleft()
+        if FEEDBACK_LABEL.match(line) and lines and _ANSWER.match(lines[0][1]):
+            line, lines[0] = lines[0][1], (0, line)  # as if it stood alone below the answer
         answer = _ANSWER.match(line)
         if not answer and _lacks_answer(block, line):
             yield Remark(first, "no_right")

@@ -70,6 +70,7 @@ class HoldTable:
         self.place_of: Callable[[str, str], Place | None] = lambda *_: None
         self.running: Callable[[str, int], Lesson | None] = lambda *_: None
         """Gets a classroom and a time; returns its running lesson or lone work."""
+        self.last_end_ms: Callable[[str], int] = lambda _: 0
         answers.on_removal = self._follow_removal
         self._rooms: dict[str, Room] = {}
         self._by_code: dict[str, str] = {}
@@ -171,7 +172,7 @@ class HoldTable:
     ) -> bool:
         has_code = self._code_of(classroom_id, now_ms) is not None
         return self._context.feature_level >= HOME_LEVEL and is_at_home(
-            held, sets, has_code, now_ms
+            held, sets, has_code, self.last_end_ms(classroom_id), now_ms
         )
 
     def check_device(self, body: SubmitAnswer, question: Question) -> bool:

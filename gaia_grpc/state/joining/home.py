@@ -14,13 +14,16 @@ JUST_OPENED_MS: Final = 15 * 60_000
 
 
 def is_at_home(
-    held: HoldRecord | None, sets: Sequence[QuestionSet], has_code: bool, now_ms: int
+    held: HoldRecord | None, sets: Sequence[QuestionSet], has_code: bool, ended_ms: int, now_ms: int
 ) -> bool:
-    """Judges work on these sets, which are open for the student. Without `held` she signed in."""
+    """Judges work on these sets, which are open for the student. Without `held` she signed in.
+
+    `ended_ms` is when the teacher last ended a lesson.
+    """
     stay = None if held is None else held.hold.stay
     if has_code or stay == STAY_LESSON or any(each.lead_end_ms for each in sets):
         return False
     classwork = [each for each in sets if each.state == SET_STATE_OPEN and not each.due_ms]
     if stay == STAY_UNSPECIFIED:  # a personal link
-        return all(each.open_ms + JUST_OPENED_MS <= now_ms for each in classwork)
+        return all(each.open_ms <= max(now_ms - JUST_OPENED_MS, ended_ms) for each in classwork)
     return bool(sets) and not classwork

@@ -94,6 +94,11 @@ class LessonTable:
         book = self.store.books.get(classroom_id)
         return book.running(now_ms, self._silence_ms) if book else None
 
+    def last_end_ms(self, classroom_id: str) -> int:
+        """Returns when the teacher ended a recent lesson, or 0. Lone work may have followed it."""
+        book = self.store.books.get(classroom_id)
+        return max([each.ended_ms for each in book.lessons[-3:]], default=0) if book else 0
+
     def _wake_pages(self, classroom_id: str) -> None:
         """GetJoin and GetWork say whether a lesson runs."""
         if self._context.feature_level >= HOME_LEVEL:

@@ -79,6 +79,15 @@ def test_a_code_and_the_begin_and_end_of_a_lesson_wake_both_pages():
         assert watched <= {*room.machine.take_touched()}
 
 
+def test_classwork_that_stays_open_after_a_short_lesson_brings_no_help_button_home():
+    room = Evening()
+    SIGNS_OF_A_TEACHER["opening"](room)
+    room.answer()
+    assert room.outside() == (False, False)
+    room.do(end_lesson=room.room)
+    assert room.outside() == (True, True)
+
+
 def test_below_the_level_homework_is_a_lesson():
     room = Evening(level=HOME_LEVEL - 1)
     assert room.outside() == (False, False)

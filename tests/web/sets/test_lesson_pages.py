@@ -469,8 +469,10 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
         await press(page, "Free the name")
         await expect(page.locator("td.where")).to_have_text(["not in", "in", "not in"])
         await expect(cells(page, "Ana").first).to_contain_text("no answer")
+        assert (await client.joining.get(room.classroom_id)).HasField("code")
         await press(page, "Sign all out")
         await expect(page.get_by_role("status")).to_have_text("Open · 0 of 3 are in")
+        assert not (await client.joining.get(room.classroom_id)).HasField("code")
 
         await press(page, "6a Science · Sets")
         await press(page, "Edit the names")

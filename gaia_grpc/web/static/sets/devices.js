@@ -59,6 +59,13 @@ export function FreeName(props) {
 }
 
 /** @param {Props} props */
-export const SignAllOut = (props) =>
-  mayFree(props) &&
-  html`<button class="bare" onClick=${() => confirm(words.reallySignOut) && props.action.act("free_names", { everybody: true })}>${words.signAllOut}</button>`;
+export function SignAllOut(props) {
+  const { act } = props.action;
+  const signOut = async () => {
+    if (!confirm(words.reallySignOut)) return;
+    // With a valid code, each device would offer the names of the class again.
+    if (props.found.join.code && !(await act("close_join"))) return;
+    await act("free_names", { everybody: true });
+  };
+  return mayFree(props) && html`<button class="bare" onClick=${signOut}>${words.signAllOut}</button>`;
+}
