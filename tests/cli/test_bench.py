@@ -120,7 +120,7 @@ def test_every_case_runs(
         assert main(["bench", "--quick", "--out", str(tmp_path)]) == 0
     report = json.loads((tmp_path / "bench.json").read_text())
     names = [each["name"] for each in report["figures"]]
-    assert len(names) == len(set(names)) == 70
+    assert len(names) == len(set(names)) == 71
     # A few clock ticks may be too little to measure.
     zero = [figure["name"] for figure in report["figures"] if not figure["value"] > 0]
     assert [name for name in zero if not re.search("memory|CPU", name)] == []

@@ -51,6 +51,8 @@ async def test_a_student_waits_at_no_cost_until_something_changes_for_her(
         await until_waiting(peer, 1)
         return task
 
+    # The first answer begins the lesson, which concerns her too.
+    await client.answers.submit("5b", "ben", "gaia", made.question_ids[0], "2")
     waiting = await wait()
     monkeypatch.setattr(ingress, "query", counted)
     await client.answers.submit("5b", "ben", "gaia", made.question_ids[0], "1")

@@ -487,6 +487,8 @@ def test_the_topics_of_an_event() -> None:
     lesson.errors(*FIVE)
     assert lesson.machine.take_touched() == [
         topics.classroom_metrics("", ROOM),
+        topics.joining(ROOM),  # these errors also begin a lesson
+        topics.classroom_sets(ROOM),
         topics.ALERTS,
         topics.classroom_alerts(ROOM),
     ]
