@@ -67,5 +67,7 @@ export function SignAllOut(props) {
     if (props.found.join.code && !(await act("close_join"))) return;
     await act("free_names", { everybody: true });
   };
-  return mayFree(props) && html`<button class="bare" onClick=${signOut}>${words.signAllOut}</button>`;
+  return (
+    mayFree(props) && html`<button class="bare" onClick=${signOut}>${words.signAllOut}</button>`
+  );
 }
