@@ -5,11 +5,13 @@ from __future__ import annotations
 import asyncio
 import multiprocessing
 import os
+import signal
 import sys
 from collections.abc import Callable
 
 from gaia_grpc.client import BlockingClient, Client, connect_blocking
 from gaia_grpc.client.process import loop_end
+from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.errors import GaiaError
 
 FORK = multiprocessing.get_context("fork")
@@ -75,6 +77,19 @@ def children_of_a_client(address: str) -> None:
             _, status = os.waitpid(child, 0)
             assert status == 0, name
         print("parent", client.cluster.status().node_id, app.record("keypress"))
+
+
+def children_terminated_at_once():
+    with on_stop_signals(lambda: print("stop")):
+        for _ in range(20):
+            is_signalled = FORK.Semaphore(0)
+            child = FORK.Process(target=is_signalled.acquire)
+            child.start()
+            child.terminate()
+            is_signalled.release()
+            child.join()
+            assert child.exitcode == -signal.SIGTERM
+        signal.raise_signal(signal.SIGTERM)
 
 
 def second_run(address: str) -> None:

@@ -86,6 +86,12 @@ async def test_a_client_says_at_once_that_it_does_not_work_after_a_fork(peers: P
 
 
 @pytest.mark.slow
+async def test_a_worker_and_its_child_get_sigterm_right_after_a_fork():
+    """A pool hangs if a child misses its SIGTERM."""
+    assert await run("children_terminated_at_once") == (0, "stop\n", "")
+
+
+@pytest.mark.slow
 async def test_a_client_says_at_once_that_its_event_loop_has_ended(peers: Peers) -> None:
     code, output, errors = await run("second_run", peers[0].address)
     assert (code, errors) == (0, "")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import signal
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -15,6 +16,7 @@ SIGNALS = tuple(
 )
 _replaced: list[dict[int, Any]] = []
 """The handlers from before each `on_stop_signals` that is in force."""
+_forking = threading.local()
 
 
 def _restore(handlers: dict[int, Any]) -> None:
@@ -22,14 +24,28 @@ def _restore(handlers: dict[int, Any]) -> None:
         signal.signal(number, handler or signal.SIG_DFL)
 
 
+def _block_during_fork() -> None:
+    """Python discards the signals that reach a child before `_restore_in_child` runs."""
+    if _replaced:
+        _forking.mask = signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
+
+
+def _unblock() -> None:
+    if (mask := vars(_forking).pop("mask", None)) is not None:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+
+
 def _restore_in_child() -> None:
     """A forked child has no worker to stop, and would outlive the SIGTERM of its pool."""
     while _replaced:
         _restore(_replaced.pop())
+    _unblock()
 
 
 if hasattr(os, "register_at_fork"):  # Windows does not fork
-    os.register_at_fork(after_in_child=_restore_in_child)
+    os.register_at_fork(
+        before=_block_during_fork, after_in_parent=_unblock, after_in_child=_restore_in_child
+    )
 
 
 @contextmanager
