@@ -71,6 +71,16 @@ def is_tidy(stored: SqliteLog, snapshots: FileSnapshotStore) -> bool:
     return not stored.needs_maintenance and len(snapshots.complete()) == 1
 
 
+def stores_what_it_reports(driver, directory):
+    """One condition, because the next snapshot may begin at any time."""
+    status, stored, snapshots = driver.status(), directory.log, directory.snapshots
+    return (
+        not stored.needs_maintenance
+        and stored.read_entries(Index(1), 1)[0].index == status.first_log_index
+        and [each.meta.index for each in snapshots.complete()] == [status.snapshot_index]
+    )
+
+
 async def ticks_pass(cluster: LocalCluster, name: str, count: int) -> None:
     stats = engine_of(cluster.drivers[name]).stats
     target = stats.ticks + count
@@ -89,14 +99,10 @@ async def test_snapshots_are_made_and_the_log_behind_them_goes(tmp_path: Path) -
         await cluster.agree()
         for name, driver in cluster.drivers.items():
             await until(partial(has_compacted, driver, 60))
+            await until(partial(stores_what_it_reports, driver, cluster.directories[name]))
             status = driver.status()
             # A peer that lags by less than the kept entries needs no snapshot.
             assert status.first_log_index <= status.snapshot_index - 4
-            stored = cluster.directories[name].log
-            snapshots = cluster.directories[name].snapshots
-            await until(partial(is_tidy, stored, snapshots))
-            assert stored.read_entries(Index(1), 1)[0].index == status.first_log_index
-            assert snapshots.complete()[0].meta.index == status.snapshot_index
 
 
 async def test_the_distance_of_snapshots_grows_with_their_size(tmp_path, monkeypatch):
@@ -348,6 +354,7 @@ async def test_b22_damaged_snapshot_of_a_leader_is_not_sent_but_made_anew(tmp_pa
         await until(partial(is_tidy, cluster.directories[leader].log, snapshots))
         damaged = snapshots.complete()[0].meta
         flip(next((tmp_path / leader / "snapshots").glob("*.gaia")))
+        await enqueue_some(cluster, leader, 1)  # the damaged one may cover the whole log
         await cluster.start(lagging)
         await until(lambda: cluster.drivers[lagging].status().snapshot_index > damaged.index)
         await cluster.agree()
