@@ -6,6 +6,7 @@ import asyncio
 from types import SimpleNamespace
 
 import pytest
+from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.connect import _find_peer
 from gaia_grpc.errors import UnauthenticatedError, UnavailableError
@@ -21,6 +22,7 @@ def client(**answers):
             raise UnavailableError("refused")
         if answers[address] == "strange":
             raise UnauthenticatedError("the token is unknown or was revoked")
+        return cluster_pb2.GetStatusResponse(node_id=address)
 
     return SimpleNamespace(addresses=tuple(answers), cluster=SimpleNamespace(status=status))
 
