@@ -50,7 +50,7 @@ _T = TypeVar("_T")
 
 
 class _StepRecord:
-    """What a durable step has written and reported."""
+    """The output and usage of a durable step."""
 
     def __init__(self) -> None:
         self.output = bytearray()

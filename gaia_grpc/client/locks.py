@@ -82,7 +82,8 @@ class LocksApi:
     ) -> lock_pb2.AcquireLockResponse:
         """Tries for `wait` seconds (at most 60) to get a lock; the answer has `acquired`.
 
-        To wait on without losing your turn, pass the `place` of that answer.
+        To wait on without losing your turn, pass the `place` of that answer. If its peer fails, the
+        call may return early without the lock.
         """
         wait, timeout = to_seconds(wait), to_seconds(timeout)
         request = lock_pb2.AcquireLockRequest(

@@ -217,7 +217,8 @@ class TasksApi(BulkActions):
         """Claims up to `max_tasks` tasks; waits up to `wait` seconds (at most 60) for the first.
 
         With `incarnation`, the call gets no tasks if the session has registered again since. If a
-        call without `request_id` is cancelled, the tasks that it got are released.
+        call without `request_id` is cancelled, the tasks that it got are released. If its peer
+        fails, the call may return early without tasks.
         """
         wait, timeout = to_seconds(wait), to_seconds(timeout)
         request = task_pb2.ClaimTasksRequest(
