@@ -26,6 +26,7 @@ from gaia_grpc.client.peer import CHANNEL_OPTIONS as CHANNEL_OPTIONS
 from gaia_grpc.client.peer import MAX_MESSAGE_SIZE_BYTES as MAX_MESSAGE_SIZE_BYTES
 from gaia_grpc.client.peer import Peer as Peer
 from gaia_grpc.client.rpc_errors import UNREACHABLE
+from gaia_grpc.common.background import background_task
 from gaia_grpc.common.credentials import Credentials
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.http2.choice import GRPCIO
@@ -349,7 +350,7 @@ class PeerSet:
         now_s = asyncio.get_running_loop().time()
         began_s, task = self._requests.get(key, (now_s, None))
         if task is None or (task.done() and now_s - began_s >= max_age_s):
-            self._requests[key] = now_s, asyncio.create_task(start())
+            self._requests[key] = now_s, background_task(start())
         return self._requests[key][1]
 
     async def _compare(self, peer: Peer) -> bool:

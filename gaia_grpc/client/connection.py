@@ -34,6 +34,7 @@ from gaia_grpc.client.calls._unary import assign_request_id as assign_request_id
 from gaia_grpc.client.calls._unary import is_read as is_read
 from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.process._forks import stream_owners
 from gaia_grpc.client.process.home import Loop, require_loop
 from gaia_grpc.client.retry import (
     BACKOFF_FIRST_S,
@@ -126,6 +127,8 @@ class Connection:
             self._supervisor = Supervisor(
                 PeerSet(self.seeds, self._credentials, self.transport, discover=self.discover_peers)
             )
+            if self.transport == GRPCIO:
+                stream_owners[self._supervisor] = None
         return self._supervisor
 
     def with_token(self, token: str) -> Connection:
@@ -264,6 +267,7 @@ class Connection:
         await self._end_chores()
         was_closed, self._closed = self._closed, True
         if not was_closed and self._supervisor is not None:
+            stream_owners.pop(self._supervisor, None)
             await self._supervisor.close()
 
 

@@ -17,6 +17,7 @@ from grpc import ChannelConnectivity as State
 
 from gaia_grpc import __version__
 from gaia_grpc.common.addresses import split_address
+from gaia_grpc.common.background import background_task
 from gaia_grpc.common.channels import SHUFFLE
 from gaia_grpc.common.resolver import resolve
 from gaia_grpc.http2.client_call import ClientCall
@@ -218,7 +219,7 @@ class Channel:
 
     def _begin_attempt(self) -> None:
         self._loop = asyncio.get_running_loop()
-        self._attempt = self._loop.create_task(self._connect())
+        self._attempt = background_task(self._connect(), loop=self._loop)
         self._attempt.add_done_callback(self._note_cancelled)
 
     def _note_cancelled(self, attempt: asyncio.Task[None]) -> None:
@@ -273,7 +274,7 @@ class Channel:
             if not connection.is_usable():
                 raise ConnectionError(connection.cause)
         except BaseException:
-            if connection in self.connections:
+            if connection in self.connections and not connection.loop.is_closed():
                 connection.abort()
                 connection.connection_lost(None)  # uvloop doesn't tell that if it was cancelled
             raise

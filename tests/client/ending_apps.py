@@ -48,6 +48,76 @@ def asyncio_script(address: str) -> None:
     asyncio.run(main())
 
 
+def script_with_an_earlier_call(address):
+    client = connect_blocking(address)
+    client.tasks.stats()
+    record_fifty(client)
+
+
+def script_that_holds_a_lock(address):
+    async def hold(is_held):
+        client = await Client.connect(address)
+        async with client.locks.hold("report", owner="app", lease=600):
+            is_held.set()
+            await asyncio.Event().wait()
+
+    async def main():
+        holder = asyncio.create_task(hold(is_held := asyncio.Event()))
+        await is_held.wait()
+        return holder
+
+    asyncio.run(main())
+
+
+def script_with_its_own_loop(address):
+    async def main():
+        client = await Client.connect(address)
+        for _ in range(2):  # the second call opens a stream
+            await client.tasks.stats()
+
+    loop = asyncio.new_event_loop()
+    loop.run_until_complete(main())
+    loop.close()
+
+
+def script_whose_peer_freezes(address, pid):
+    """Ends while the client tries a second connection."""
+
+    async def main():
+        client = await Client.connect(address)
+        os.kill(int(pid), signal.SIGSTOP)
+        call, links = (
+            asyncio.create_task(client.tasks.stats()),
+            client.connection._supervisor._links,
+        )
+        while len({each.peer for each in links if each.peer.channel.connections}) < 2:
+            assert not (await asyncio.wait([call], timeout=0.01))[0]
+        call.cancel()
+        await asyncio.wait([call])
+
+    loop = asyncio.new_event_loop()
+    loop.run_until_complete(main())
+    loop.close()
+
+
+def children_of_idle_clients(address):
+    """One client has its loop in another thread, and one in the thread that forks."""
+
+    async def main(blocking):
+        async with Client.connect(address) as client:
+            for _ in range(20):
+                for _ in range(2):
+                    await asyncio.to_thread(blocking.tasks.stats)
+                    await client.tasks.enqueue("grade")
+                child = FORK.Process(target=sum, args=(range(10**6),))
+                child.start()
+                child.join()
+                assert child.exitcode == 0
+
+    with connect_blocking(address) as blocking:
+        asyncio.run(main(blocking))
+
+
 def child_with_own_client(address: str) -> None:
     child = FORK.Process(target=script, args=(address,))
     child.start()

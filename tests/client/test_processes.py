@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from gaia_grpc.http2.choice import TRANSPORTS
 from tests.client.conftest import Connect
 from tests.client.fake_peer import FakePeer
 from tests.client.test_buffer import Store
@@ -19,11 +20,11 @@ Peers = tuple[FakePeer, FakePeer]
 APPS = Path(__file__).parent / "ending_apps.py"
 
 
-async def run(name: str, *arguments: str) -> tuple[int | None, str, str]:
+async def run(name: str, *arguments: str, **variables: str) -> tuple[int | None, str, str]:
     """Returns exit code, output and errors of an app."""
     app = await asyncio.create_subprocess_exec(
         *(sys.executable, str(APPS), name, *arguments),
-        env={**ENVIRONMENT, "GRPC_VERBOSITY": "ERROR"},  # it logs each fork
+        env={**ENVIRONMENT, "GRPC_VERBOSITY": "ERROR", **variables},  # it logs each fork
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.PIPE,
     )
@@ -52,6 +53,34 @@ async def test_a_program_that_just_ends_says_how_many_metrics_are_lost(peers: Pe
     assert code == 0
     assert errors.startswith("50 metrics are lost")
     assert errors.count("\n") == 1
+
+
+@pytest.mark.e2e
+@pytest.mark.parametrize("transport", TRANSPORTS)
+@pytest.mark.parametrize(
+    "name", ["script_with_an_earlier_call", "script_that_holds_a_lock", "script_with_its_own_loop"]
+)
+async def test_a_program_that_just_ends_prints_no_error_of_its_streams(cluster1, name, transport):
+    """Needs a real peer, because the fake one has no StreamCalls."""
+    assert await run(name, *cluster1.addresses, GAIA_TRANSPORT=transport) == (0, "", "")
+    async with cluster1.client(timeout=PATIENCE_S) as client:
+        assert not (await client.locks.get("report")).lock.holder
+
+
+@pytest.mark.e2e
+async def test_a_program_that_ends_during_a_failover_prints_no_error(cluster1):
+    arguments = "script_whose_peer_freezes", *cluster1.addresses, str(cluster1.peer("n1").pid)
+    try:
+        assert await run(*arguments, GAIA_TRANSPORT="nghttp2") == (0, "", "")
+    finally:
+        cluster1.resume("n1")
+
+
+@pytest.mark.e2e
+async def test_an_idle_client_does_not_crash_forked_children(cluster1):
+    variables = {"GAIA_TRANSPORT": "grpcio", "GRPC_ENABLE_FORK_SUPPORT": "1"}
+    code, _, errors = await run("children_of_idle_clients", *cluster1.addresses, **variables)
+    assert code == 0, errors
 
 
 @pytest.mark.slow

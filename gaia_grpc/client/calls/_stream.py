@@ -17,6 +17,7 @@ from gaia.batch.v1.batch_pb2 import StreamCallsRequest, StreamCallsResponse
 
 from gaia_grpc.client.calls._series import Series
 from gaia_grpc.client.rpc_errors import DETAILS_KEY, LEADER_KEY, UNREACHABLE, to_gaia_error
+from gaia_grpc.common.background import background_task
 from gaia_grpc.errors import (
     DrainingError,
     OutcomeUnknownError,
@@ -102,9 +103,7 @@ class CallStream:
         self._is_due = self._must_hurry = self._must_ping = False
         self._gather_timer: asyncio.TimerHandle | None = None
         self._messages = Duplex(rpc, self._receive, self._give, direct_writer(rpc))
-        self.tasks = [
-            self._loop.create_task(each) for each in (self._messages.read(), self._write())
-        ]
+        self.tasks = [background_task(self._messages.read()), background_task(self._write())]
         self.tasks[0].add_done_callback(self._end)
 
     async def _write(self) -> None:

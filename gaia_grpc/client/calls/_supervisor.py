@@ -21,6 +21,7 @@ from gaia_grpc.client.calls._window import Windows
 from gaia_grpc.client.channels import SILENT_S, PeerSet
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Next
+from gaia_grpc.common.background import background_task
 
 MAX_STREAMS = 1_000
 """A gateway has one for each token that strangers bring. Beyond it, calls are plain RPCs."""
@@ -45,6 +46,10 @@ class Supervisor:
         self._series: dict[Metadata | None, Series] = {}
         self._searches: dict[Peer, asyncio.Task[None]] = {}
         self._ending: set[asyncio.Task[Any]] = set()
+        self._has_no_links = asyncio.Event()
+        self._lifetime: asyncio.Task[bool] | None = None
+        """Runs while there are links. `asyncio.run` cancels it at its end, and would not close a
+        stream that is opened after that."""
 
     def choose(
         self, metadata: Metadata, address: str | None = None, share: float | None = None
@@ -55,7 +60,8 @@ class Supervisor:
             peer = peers.get(address)
         else:
             peer = peers.preferred if share is None else peers.spread(share, self.loop.time())
-        return self._link(peer, None if TRACING in sys.modules else peer.signed(metadata))
+        is_plain = TRACING in sys.modules or (self._lifetime and self._lifetime.cancelling())
+        return self._link(peer, None if is_plain else peer.signed(metadata))
 
     def _link(self, peer: Peer, metadata: Metadata | None) -> Link:
         if (link := self._current.get((peer, metadata))) is None:
@@ -67,6 +73,9 @@ class Supervisor:
 
     def _new_link(self, peer: Peer, metadata: Metadata | None) -> Link:
         link = Link(self.peers, peer, metadata, self._on_suspect, self._close_link)
+        if not self._links:
+            self._has_no_links = asyncio.Event()
+            self._lifetime = background_task(self._has_no_links.wait())
         self._links[link] = None
         peer.calls += 1
         return link
@@ -115,7 +124,7 @@ class Supervisor:
 
     def _on_suspect(self, link: Link) -> None:
         if link.peer not in self._searches:
-            task = self._searches[link.peer] = self.loop.create_task(self._replace(link))
+            task = self._searches[link.peer] = background_task(self._replace(link))
             task.add_done_callback(partial(self._searches.pop, link.peer))
 
     async def _replace(self, link: Link) -> None:
@@ -192,14 +201,23 @@ class Supervisor:
         if self._current.get(key := (link.peer, link.metadata)) is link:
             del self._current[key]
 
+    def close_idle_streams(self) -> None:
+        for link in self._links:
+            if link.stream and not (link.attempts or link.stream.sent):
+                self.retire(link)
+                link.stream.close()
+
     def _close_link(self, link: Link) -> None:
-        if link.is_closed:
+        if link.is_closed or self.loop.is_closed():
             return
         self.retire(link)
         del self._links[link]
         link.close()
         link.peer.calls -= 1
-        tasks = list(link.stream.tasks) if link.stream else []
+        tasks: list[asyncio.Task[Any]] = list(link.stream.tasks) if link.stream else []
+        if self._lifetime and not self._links:
+            self._has_no_links.set()
+            tasks.append(self._lifetime)
         if self.peers._release(link.peer):
             tasks.append(self.loop.create_task(link.peer.channel.close()))
         for task in tasks:
@@ -208,10 +226,11 @@ class Supervisor:
 
     async def close(self) -> None:
         """Closes all links and channels, which cancels their calls."""
-        for search in self._searches.values():
-            search.cancel()
-        for link in list(self._links):
-            self._close_link(link)
-        if tasks := [*self._searches.values(), *self._ending]:
-            await asyncio.wait(tasks)
+        if asyncio.get_running_loop() is self.loop:  # else its tasks no longer run
+            for search in self._searches.values():
+                search.cancel()
+            for link in list(self._links):
+                self._close_link(link)
+            if tasks := [*self._searches.values(), *self._ending]:
+                await asyncio.wait(tasks)
         await self.peers.close()

@@ -3,6 +3,6 @@
 home.py       the process and event loop of a client: gRPC works in no other
 loop_end.py   sends the last metrics of a program that just ends
 signals.py    stops a worker on Ctrl-C and SIGTERM
-_forks.py     warns when a handler forks on grpcio
+_forks.py     keeps grpcio from crashing a forked child, or warns
 systems.py    what differs between Linux, macOS and Windows
 """

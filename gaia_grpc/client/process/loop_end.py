@@ -6,6 +6,7 @@ import asyncio
 import logging
 from collections.abc import Awaitable, Callable
 
+from gaia_grpc.common.background import background_task
 from gaia_grpc.errors import UnavailableError
 
 LOG = logging.getLogger("gaia_grpc.metrics")
@@ -27,9 +28,7 @@ class LoopEnd:
         self._close = close
         self._count_dropped = count_dropped
         self._cancelled = asyncio.Event()
-        self._task = asyncio.create_task(self._wait(), name="gaia: end of the loop")
-        # A forked child destroys its copy of the task at its end, and asyncio would report that.
-        self._task._log_destroy_pending = False  # type: ignore[attr-defined]
+        self._task = background_task(self._wait(), name="gaia: end of the loop")
 
     async def _wait(self) -> None:
         try:
