@@ -241,8 +241,14 @@ async def test_a_second_request_of_the_same_term_is_ignored_meanwhile(trio: Trio
 
 
 async def test_a_request_of_a_later_term_takes_the_place(trio: Trio) -> None:
+    async def hold_the_last_chunk(offset_bytes):
+        """Otherwise the first transfer may arrive whole before its cancellation does."""
+        if offset_bytes + CHUNK_SIZE_BYTES >= len(CONTENT):
+            await gate.open.wait()
+
     gate = Gate()
     trio.a.content, trio.b.before_append = CONTENT, gate
+    trio.a.before_read = hold_the_last_chunk
     trio.request(term=4)
     await gate.wait()
     trio.request(term=6)
