@@ -378,6 +378,19 @@ class PeerSet:
             self._note_members(found)
         return found
 
+    async def _drain(self) -> None:
+        """Lets grpcio deliver the ends of cancelled calls, before the event loop may close.
+
+        It would raise them on the next loop, and leak their sockets. It can't wait for them, but
+        an operation that completes at once passes through the same queue.
+        """
+        if self._transport == GRPCIO:
+            channel = self.preferred.channel
+            with suppress(grpc.aio.UsageError, TimeoutError):
+                async with asyncio.timeout(CHECK_TIMEOUT_S):
+                    for _ in range(2):  # cancelled tasks may end their calls during the first
+                        await channel.wait_for_state_change(grpc.ChannelConnectivity.SHUTDOWN)
+
     async def close(self) -> None:
         """Closes every channel, which cancels the calls on it."""
         checks = [task for _, task in self._requests.values() if not task.done()]

@@ -80,6 +80,17 @@ def script_with_its_own_loop(address):
     loop.close()
 
 
+def many_runs(address, ending):
+    async def main():
+        client = await Client.connect(address)
+        await client.tasks.get(await client.tasks.enqueue("grade"))
+        if ending == "closes":
+            await client.close()
+
+    for _ in range(100):
+        asyncio.run(main())
+
+
 def script_whose_peer_freezes(address, pid):
     """Ends while the client tries a second connection."""
 

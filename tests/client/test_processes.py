@@ -77,6 +77,15 @@ async def test_a_program_that_ends_during_a_failover_prints_no_error(cluster1):
 
 
 @pytest.mark.e2e
+@pytest.mark.parametrize("ending", ["closes", "returns"])
+async def test_the_stream_of_a_run_ends_before_its_event_loop(cluster1, ending):
+    code, _, errors = await run("many_runs", *cluster1.addresses, ending, GAIA_TRANSPORT="grpcio")
+    assert code == 0, errors
+    # grpcio promises no order, so a stalled thread of it may be late with the operations of a run.
+    assert errors.count("RuntimeError: Event loop is closed") < 25, errors
+
+
+@pytest.mark.e2e
 async def test_an_idle_client_does_not_crash_forked_children(cluster1):
     variables = {"GAIA_TRANSPORT": "grpcio", "GRPC_ENABLE_FORK_SUPPORT": "1"}
     code, _, errors = await run("children_of_idle_clients", *cluster1.addresses, **variables)

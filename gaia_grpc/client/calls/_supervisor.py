@@ -47,7 +47,7 @@ class Supervisor:
         self._searches: dict[Peer, asyncio.Task[None]] = {}
         self._ending: set[asyncio.Task[Any]] = set()
         self._has_no_links = asyncio.Event()
-        self._lifetime: asyncio.Task[bool] | None = None
+        self._lifetime: asyncio.Task[None] | None = None
         """Runs while there are links. `asyncio.run` cancels it at its end, and would not close a
         stream that is opened after that."""
 
@@ -75,10 +75,17 @@ class Supervisor:
         link = Link(self.peers, peer, metadata, self._on_suspect, self._close_link)
         if not self._links:
             self._has_no_links = asyncio.Event()
-            self._lifetime = background_task(self._has_no_links.wait())
+            self._lifetime = background_task(self._outlive_links(self._has_no_links))
         self._links[link] = None
         peer.calls += 1
         return link
+
+    async def _outlive_links(self, has_no_links: asyncio.Event) -> None:
+        try:
+            await has_no_links.wait()
+        except asyncio.CancelledError:
+            await self.peers._drain()
+            raise
 
     def series_of(self, link: Link) -> Series:
         """Returns the series in which the next call on this link gets its number."""
@@ -233,4 +240,5 @@ class Supervisor:
                 self._close_link(link)
             if tasks := [*self._searches.values(), *self._ending]:
                 await asyncio.wait(tasks)
+            await self.peers._drain()
         await self.peers.close()
