@@ -311,6 +311,7 @@ def test_every_view_says_what_happened(seed):
     assert LONG or week.seen_once["marked anew"]
 
 
+@pytest.mark.uncounted
 def test_snapshots_hold_all_of_it(seed):
     draw, entries = random.Random(seed), played(seed).entries
     check_restored(entries, draw.randrange(60, len(entries)))

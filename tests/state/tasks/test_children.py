@@ -36,6 +36,7 @@ def test_a_parent_resumes_when_its_last_child_has_finished_in_any_way(log):
     assert log.spawn(flow, 4) == "STALE_CLAIM"
 
 
+@pytest.mark.uncounted
 def test_ten_thousand_children_are_the_limit_and_are_cancelled_in_batches():
     log = FlowLog()
     flow = log.begin()

@@ -39,6 +39,7 @@ def drain(log, levels, width, **spec):
 
 @pytest.mark.parametrize("levels", ["ab", "abc"])
 @pytest.mark.parametrize("size", [0, 5_000])
+@pytest.mark.uncounted
 def test_flows_that_fill_the_bytes_all_end(log, levels, size):
     count = fill(log, "a", [size])
     _, max_bytes = drain(log, levels, 1, payload=bytes(size // 2))
