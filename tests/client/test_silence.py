@@ -229,6 +229,21 @@ async def test_the_waits_of_a_distant_client_all_leave_a_silent_peer(peers):
     assert len(stopped.of("AcquireLock")) == sum(each.acquired for each in responses) == 50
 
 
+async def test_a_watch_leaves_a_peer_that_is_silent_from_the_start(cluster3):
+    """It must not wait until its progress messages are overdue."""
+    frozen = await cluster3.aio.follower()
+    options = {"address": cluster3.address(frozen), "progress_interval": 60}
+    async with cluster3.client(timeout=PATIENCE_S) as client:
+        await client.cluster.status(address=options["address"])
+        cluster3.pause(frozen)
+        try:
+            # The keepalive would end the connection later.
+            async with asyncio.timeout(25), client.alerts.listen(**options) as alerts:
+                assert alerts.reconnects
+        finally:
+            cluster3.resume(frozen)
+
+
 async def test_the_deprecated_watch_still_tells_a_response_from_silence(peers, connect):
     stopped, other = peers
     client = await connect(stopped, other)

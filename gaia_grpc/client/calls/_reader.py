@@ -68,6 +68,8 @@ class Reader(Operation):
         if read.cancelled() or not isinstance(message := read.result(), Message):
             raise OutcomeUnknownError("the peer ended the stream")
         self.failures = 0
+        if self.rpc is not None:
+            self.patience_s = math.inf  # from now on, its progress messages replace pings
         way.arrived(message)
         return message
 
@@ -97,8 +99,8 @@ class Reader(Operation):
                 stream.start(call)
                 self._cancel = partial(stream.cancel, call)
                 return partial(_take, call.unread, method.response)
-        # A watch may last for days. Its progress messages replace both a deadline and pings.
-        metadata, self.patience_s = (*way.connection.metadata, REQUIRE_LEADER), math.inf
+        # A watch may last for days. Its progress messages replace a deadline.
+        metadata = (*way.connection.metadata, REQUIRE_LEADER)
         self.rpc = self._stub(link.peer)(way.request, metadata=metadata)
         self._cancel = self.rpc.cancel
         link.watches.add(self.rpc)
