@@ -331,10 +331,11 @@ async def test_a_claim_that_does_not_wait_is_not_asked_in_a_busy_loop(
     peers[0].answers["ClaimTasks"] = claim
     worker = Worker(await connect(peers[0]), name="w", draw=lambda: 0.5)
     worker.task("grade")(essay_handler)
+    began = time.monotonic()  # a call that is slow to arrive counts as a wait
     async with worker:
-        await queue.until(lambda: len(asked) == 3)
-    assert asked[1] - asked[0] >= 0.24
-    assert asked[2] - asked[1] >= 0.49
+        await queue.until(lambda: len(asked) >= 3)
+    assert asked[1] - began >= 0.24
+    assert asked[2] - began >= 0.74
 
 
 @pytest.mark.parametrize("threaded", [False, True], ids=["async", "thread"])

@@ -23,6 +23,9 @@ class Queue:
 
     def __init__(self, peer: FakePeer, *tasks: str, claim_s: float = 60.0) -> None:
         self.peer = peer
+        # After a timeout, the client would go on at another peer, which lacks this queue.
+        for other in [each for each in peer.status.peers if each.client_address != peer.address]:
+            peer.status.peers.remove(other)
         self.waiting = deque(tasks)
         self.claim_s = claim_s
         self.incarnation = 0

@@ -142,6 +142,7 @@ async def test_a_timelines_batches_never_get_ahead_of_those_before_them(
     failure = await failure_of(peer.metrics.PublishMetrics(request, timeout=1.5))
     unknown = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED)
     assert failure.code in unknown
+    await eventually(lambda: not peer.port.calls.running)
     assert len(peer.node.commands) == 1
     peer.node.answers.set()
     response = await publish(peer, *batches)

@@ -122,6 +122,7 @@ async def test_a_watch_that_nobody_reads_ends_and_resumes_without_a_gap(monkeypa
 
 
 @pytest.mark.parametrize(("size", "fitting"), [(0, 4), (2 * _window.MIN_CALL_BYTES, 2)])
+@pytest.mark.ordered_tasks
 async def test_calls_beyond_the_window_wait_and_are_never_sent_late(monkeypatch, size, fitting):
     monkeypatch.setattr(_window, "WINDOW_BYTES", 4 * _window.MIN_CALL_BYTES)
     async with serve_peer() as peer, streaming(peer) as client:
