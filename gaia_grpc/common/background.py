@@ -9,12 +9,8 @@ from typing import Any, TypeVar
 T = TypeVar("T")
 
 
-def background_task(
-    work: Coroutine[Any, Any, T],
-    name: str | None = None,
-    loop: asyncio.AbstractEventLoop | None = None,
-) -> asyncio.Task[T]:
+def background_task(work: Coroutine[Any, Any, T], name: str | None = None) -> asyncio.Task[T]:
     """Starts a task that asyncio does not report if its loop, or a forked child, ends first."""
-    task = (loop or asyncio.get_running_loop()).create_task(work, name=name)
+    task = asyncio.create_task(work, name=name)
     task._log_destroy_pending = False  # type: ignore[attr-defined]
     return task

@@ -219,7 +219,7 @@ class Channel:
 
     def _begin_attempt(self) -> None:
         self._loop = asyncio.get_running_loop()
-        self._attempt = background_task(self._connect(), loop=self._loop)
+        self._attempt = background_task(self._connect())
         self._attempt.add_done_callback(self._note_cancelled)
 
     def _note_cancelled(self, attempt: asyncio.Task[None]) -> None:
