@@ -13,8 +13,8 @@
     cell.tar.xz     s1                 the store of a NATS server with one cell
                     answers.json
 
-and what `interface.py`, `skips.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers
-that open a record get the clock of its end, `wall_ms` in its answers.
+and what `interface.py`, `skips.py`, `flows.py`, `doors.py` and `machine.py` add. Each CA lasts a
+century. Peers that open a record get the clock of its end, `wall_ms` in its answers.
 """
 
 from __future__ import annotations
@@ -37,6 +37,7 @@ from gaia_grpc import __version__
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
+from tests.compat import flows
 from tests.compat.calls import Peer
 from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
@@ -85,7 +86,13 @@ SPOOLED: dict[str, Any] = {
 def record(folder: Path) -> None:
     """Makes the folder of this release."""
     folder.mkdir(parents=True)
-    parts = {"stored": fill_open, "secure": fill_secure, "cell": fill_cell, "skips": fill_skips}
+    parts = {
+        "stored": fill_open,
+        "secure": fill_secure,
+        "cell": fill_cell,
+        "skips": fill_skips,
+        "flows": fill_flows,
+    }
     for name, fill in parts.items():
         with tempfile.TemporaryDirectory(prefix="gaia-record-") as kept:
             answers = fill(Path(kept))
@@ -129,6 +136,9 @@ def fill_secure(kept: Path) -> dict[str, Any]:
             roles = Roles(cluster, peer, files)
             roles.prepare()
             work_around_snapshots(cluster, peer)
+            # The workload has deleted tasks. Otherwise the snapshot that erases them would come a
+            # moment later, and remove the first roles' commands from the log.
+            take_snapshots(cluster, PEERS)
             roles.run()
             rights = roles.rights()
         for name, options in PRINCIPALS.items():
@@ -193,6 +203,23 @@ def fill_skips(kept: Path) -> dict[str, Any]:
         cluster.kill("n1")
         shutil.copytree(cluster.peer("n1").data_dir, kept / "peers" / "n1")
     return answers
+
+
+def fill_flows(kept: Path) -> dict[str, Any]:
+    """Stores a peer with waiting flows, and its backup; returns the answers."""
+    with Cluster(1) as cluster:
+        with Peer(cluster.address("n1")) as peer:
+            answers = {
+                "paid_calls": flows.leave_flows_waiting(cluster, peer),
+                "evictions": flows.evictions(peer),
+                "outputs": flows.command_outputs(cluster, peer),
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        cluster.kill("n1")
+        shutil.copytree(cluster.peer("n1").data_dir, kept / "peers" / "n1")
+        cluster.restart("n1")
+        gaia(cluster, "backup", kept / "flows.backup")  # only now, since it takes a snapshot
+        return answers | {"finished": asyncio.run(flows.finish_flows(cluster))}
 
 
 def keep_directories(cluster: Cluster, kept: Path) -> None:

@@ -236,6 +236,8 @@ class Roles:
         yield "AnswerService/ReportMarks", {"marks": [mark], **done}
         yield "TaskService/CompleteTask", done
         yield "TaskService/FailTask", {"error": "busy", **failed}
+        child = {"task_type": "child", "idempotency_key": "first"}
+        yield "TaskService/EnqueueChildTasks", {"tasks": [child], **released}
         yield "TaskService/ReleaseTask", released
         yield "TaskService/CancelTask", {"task_id": released["task_id"]}
         yield "TaskService/RequeueTask", {"task_id": released["task_id"]}
