@@ -25,7 +25,7 @@ from gaia.cluster.v1 import cluster_pb2
 from gaia_grpc.client.peer import CHANNEL_OPTIONS as CHANNEL_OPTIONS
 from gaia_grpc.client.peer import MAX_MESSAGE_SIZE_BYTES as MAX_MESSAGE_SIZE_BYTES
 from gaia_grpc.client.peer import Peer as Peer
-from gaia_grpc.client.rpc_errors import UNREACHABLE
+from gaia_grpc.client.rpc_errors import PROXY_ERROR, UNREACHABLE, to_gaia_error
 from gaia_grpc.common.background import background_task
 from gaia_grpc.common.credentials import Credentials
 from gaia_grpc.errors import UnavailableError
@@ -61,7 +61,8 @@ async def peer_status(peer: Peer, timeout: float) -> Status | None:
         status = await peer.cluster.GetStatus(cluster_pb2.GetStatusRequest(), timeout=timeout)
     except grpc.aio.AioRpcError as error:
         peer.cluster_id = ""
-        if error.code().name in ("DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED"):
+        is_proxy = to_gaia_error(error).instance_reason == PROXY_ERROR
+        if is_proxy or error.code().name in ("DEADLINE_EXCEEDED", "UNAVAILABLE", "CANCELLED"):
             peer.silent_since = min(peer.silent_since, began_s)
             return None
         status = Status()  # a rejection is a response too: the peer is there

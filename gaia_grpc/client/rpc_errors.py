@@ -2,7 +2,8 @@
 
 The reason in `google.rpc.ErrorInfo` (domain `gaia`) decides, then the status code. Codes of a
 rejection mean that the call was definitely not applied. UNAVAILABLE means that only with the reason
-NO_QUORUM or DRAINING. After any other error the outcome is unknown.
+NO_QUORUM or DRAINING. After any other error the outcome is unknown. A status that a proxy wrote is
+never a rejection, whatever its code.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ from __future__ import annotations
 import re
 
 import grpc
+from google.protobuf.message import DecodeError
 from google.rpc import error_details_pb2, status_pb2
 
 from gaia_grpc.errors import (
@@ -37,9 +39,27 @@ from gaia_grpc.errors import (
 
 DETAILS_KEY = "grpc-status-details-bin"
 LEADER_KEY = "gaia-leader"
+_REASON_KEY = "gaia-reason"
 
 UNREACHABLE = "UNREACHABLE"
 """Reason if there was no connection: the request was not sent, so it was not applied."""
+
+PROXY_ERROR = "PROXY_ERROR"
+"""Reason if no peer wrote the status. The outcome is unknown even after a 404: a proxy may send its
+error page after it has forwarded the request."""
+
+_OWN_TEXTS = {
+    grpc.StatusCode.UNIMPLEMENTED: re.compile(
+        "Method not (found|implemented)!|can't be in a batch"
+    ),
+    grpc.StatusCode.RESOURCE_EXHAUSTED: re.compile(
+        r"message larger than max|metadata size exceeds|the metadata has \d+ bytes"
+    ),
+    grpc.StatusCode.UNKNOWN: re.compile("^Unexpected <class |^the handler failed"),
+}
+"""What peers of any release, and both transports on either side, write without a reason."""
+
+_HTTP_ERROR = re.compile(r"header with status|HTTP status is|RST_STREAM with error code 0\b")
 
 _NOT_CONNECTED = ("failed to connect to all addresses", "errors resolving", "DNS resolution failed")
 """Texts of gRPC if there was no connection. With any other text the request may have been sent."""
@@ -71,8 +91,12 @@ _BY_CODE: dict[grpc.StatusCode, type[GaiaError]] = {
 
 def leader_hint(metadata: grpc.aio.Metadata | None) -> str:
     """Returns the leader's client address from the trailers; empty if they have none."""
+    return _text_trailer(metadata, LEADER_KEY)
+
+
+def _text_trailer(metadata: grpc.aio.Metadata | None, name: str) -> str:
     for key, value in metadata or ():
-        if key == LEADER_KEY and isinstance(value, str):
+        if key == name and isinstance(value, str):
             return value
     return ""
 
@@ -83,6 +107,9 @@ def to_gaia_error(error: grpc.aio.AioRpcError) -> GaiaError:
     text = error.details() or code.name
     info, violations, retry_after_ms = _details(error)
     reason = info.reason if info is not None and info.domain == DOMAIN else ""
+    reason = reason or _text_trailer(error.trailing_metadata(), _REASON_KEY)
+    if not reason and _is_from_proxy(code, text):
+        return OutcomeUnknownError(_proxy_text(code, text), reason=PROXY_ERROR)
     metadata = dict(info.metadata) if info is not None else {}
     if code is grpc.StatusCode.INVALID_ARGUMENT:
         return InvalidArgumentError(text, violations, metadata=metadata, reason=reason or None)
@@ -99,6 +126,26 @@ def to_gaia_error(error: grpc.aio.AioRpcError) -> GaiaError:
         retry_after_ms=retry_after_ms,
         reason=reason or (code.name if known is OutcomeUnknownError else None),
     )
+
+
+def _is_from_proxy(code: grpc.StatusCode, text: str) -> bool:
+    """Returns whether a status without a reason comes from neither a peer nor gRPC itself."""
+    if code.name in ("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"):
+        return False  # a broken connection looks the same, and is retried too
+    if code is grpc.StatusCode.INTERNAL:  # gRPC uses it for many errors of its own
+        return _HTTP_ERROR.search(text) is not None
+    # A proxy's text can't be relied on: Envoy writes a gRPC status, and grpcio sometimes reports an
+    # error page as UNKNOWN, without its HTTP status.
+    own = _OWN_TEXTS.get(code)
+    return own is None or own.search(text) is None
+
+
+def _proxy_text(code: grpc.StatusCode, text: str) -> str:
+    if code.name in ("PERMISSION_DENIED", "UNAUTHENTICATED", "RESOURCE_EXHAUSTED"):
+        cause = "a proxy blocks the call"
+    else:
+        cause = "a proxy has no route to the cluster, or the address belongs to another server"
+    return f"the response is not from a GAIA peer ({code.name}: {text}); probably {cause}"
 
 
 def _unreachable_text(text: str) -> str:
@@ -120,7 +167,11 @@ def _details(
     for key, value in error.trailing_metadata() or ():
         if key != DETAILS_KEY or not isinstance(value, bytes):
             continue
-        for detail in status_pb2.Status.FromString(value).details:
+        try:
+            status = status_pb2.Status.FromString(value)
+        except DecodeError:
+            continue  # no peer wrote it
+        for detail in status.details:
             if detail.Is(error_details_pb2.ErrorInfo.DESCRIPTOR):
                 info = error_details_pb2.ErrorInfo()
                 detail.Unpack(info)

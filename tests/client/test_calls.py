@@ -281,10 +281,9 @@ async def test_a_peer_that_fails_inside_is_asked_three_times(
         (grpc.StatusCode.ALREADY_EXISTS, "ALREADY_EXISTS", AlreadyExistsError),
         (grpc.StatusCode.FAILED_PRECONDITION, "STALE_CLAIM", StaleClaimError),
         (grpc.StatusCode.FAILED_PRECONDITION, "SESSION_FAILED", FailedPreconditionError),
-        (grpc.StatusCode.PERMISSION_DENIED, "", PermissionDeniedError),
+        (grpc.StatusCode.PERMISSION_DENIED, "PERMISSION_DENIED", PermissionDeniedError),
         (grpc.StatusCode.UNAUTHENTICATED, "CREDENTIAL_REVOKED", UnauthenticatedError),
         (grpc.StatusCode.UNIMPLEMENTED, "UNIMPLEMENTED", UnimplementedError),
-        (grpc.StatusCode.NOT_FOUND, "", NotFoundError),
     ],
 )
 async def test_a_refusal_is_raised_at_once_as_its_class(
@@ -305,9 +304,8 @@ async def test_a_refusal_is_raised_at_once_as_its_class(
         await client.tasks.enqueue("grade")
     assert type(caught.value) is expected
     assert caught.value.message == "no"
-    if reason:
-        assert caught.value.instance_reason == reason
-        assert caught.value.metadata == {"holder": "s2"}
+    assert caught.value.instance_reason == reason
+    assert caught.value.metadata == {"holder": "s2"}
     assert len(a.of("EnqueueTask")) == 1
 
 

@@ -320,7 +320,8 @@ async def test_a_result_that_is_refused_fails_the_attempt(peers: Peers, connect:
 
     async def complete(request: task_pb2.CompleteTaskRequest, context: Context) -> Message:
         if request.task_id == "t1":
-            await refuse(context, grpc.StatusCode.INVALID_ARGUMENT, message="result is too large")
+            code = grpc.StatusCode.INVALID_ARGUMENT
+            await refuse(context, code, "INVALID_ARGUMENT", message="result is too large")
         return await plain(request, context)
 
     peers[0].answers["CompleteTask"] = complete
