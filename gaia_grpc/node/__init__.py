@@ -6,6 +6,7 @@
     inbound.py      answers the calls of other peers
     routing.py      sends commands and reads to the leader
     handover.py     hands leadership over
+    loading.py      decides when a starting peer has its state
     loop/           the event loop around Raft, the log writer, the applier
     members/        creating a cluster, joining it, changing its members
     snapshots/      taking, sending and restoring snapshots

@@ -53,13 +53,14 @@ class SystemClock:
 class LogClock:
     """The log time of a leader; stopped while the peer does not lead."""
 
-    __slots__ = ("_base_ns", "_clock", "_last_ns", "running")
+    __slots__ = ("_base_ns", "_clock", "_last_ns", "paused", "running")
 
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
         self._last_ns = 0
         self._base_ns = 0
         self.running = False
+        self.paused = False
 
     def start(self, elapsed_ms: int) -> None:
         """Continues from the log time of the applied log."""
@@ -78,7 +79,8 @@ class LogClock:
         now_ns = self._clock.monotonic_ns()
         passed_ns = min(now_ns - self._last_ns, MAX_ADVANCE_MS * 1_000_000)
         self._last_ns = now_ns
-        self._base_ns += passed_ns
+        if not self.paused:
+            self._base_ns += passed_ns
         if most_ms is not None:
             self._base_ns = min(self._base_ns, most_ms * 1_000_000)
         return self._base_ns // 1_000_000

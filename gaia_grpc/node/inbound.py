@@ -98,6 +98,8 @@ class Inbound:
             software_version=__version__,
             wall_ms=self._clock.wall_ms(),
             memory_limit_bytes=memory_limit_bytes() if empty else 0,
+            disk_full=self.peer is not None and self.peer.engine.disk.full,
+            out_of_space=self.peer is not None and self.peer.engine.out_of_space,
         )
 
     def _founding(self) -> Founding | None:

@@ -42,6 +42,9 @@ def on_append_request(core: Core, from_node: NodeId, request: AppendRequest) -> 
     core.commit_to(min(request.commit_index, match_index))
     if role.awaited_index < request.commit_index:
         _await(core, role, request.commit_index)
+    if not request.entries and core.durability.hard_state_is_durable():
+        # A heartbeat does not wait for the disk, or slow disks would look like a lost quorum.
+        match_index = min(match_index, core.durability.durable_index)
     if request.entries or is_new_round:
         _acknowledge(core, from_node, match_index, role.round_seen)
 

@@ -60,7 +60,7 @@ def _furthest_voter(core: Core, leader: Leader) -> NodeId:
     voters = [each for each in leader.progress if each.is_voter]
     if not voters:
         return NO_NODE
-    best = max(voters, key=lambda each: (each.last_heard_ticks > lately, each.match_index))
+    best = max(voters, key=lambda each: (each.last_response_ticks > lately, each.match_index))
     return best.node_id
 
 

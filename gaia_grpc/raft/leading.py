@@ -82,7 +82,7 @@ def has_quorum(core: Core, leader: Leader) -> bool:
 
 
 def _ticks_without_quorum(core: Core, leader: Leader) -> int:
-    heard = [each.last_heard_ticks for each in leader.progress if each.is_voter]
+    heard = [each.last_response_ticks for each in leader.progress if each.is_voter]
     if core.is_voter:
         heard.append(leader.ticks)
     return leader.ticks - reached_by_majority(heard)
@@ -106,7 +106,7 @@ def on_append_response(core: Core, from_node: NodeId, response: AppendResponse) 
     progress = leader.progress_of.get(from_node)
     if progress is None:
         return  # not a member (any more)
-    progress.last_heard_ticks = leader.ticks
+    progress.note_response(response, leader.ticks)
     if response.round < progress.first_round:
         return
     if not response.success and progress.went_back(response):

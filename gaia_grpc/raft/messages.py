@@ -72,7 +72,8 @@ class AppendResponse:
     """Answers an AppendRequest, unless that fits and has neither entries nor a new round.
 
     On success `match_index` is `previous_index + len(entries)` of the request, never the follower's
-    own last index. The message leaves only after those entries are on disk. On refusal
+    own last index. The message leaves only after those entries are on disk. The response to a
+    heartbeat does not wait for entries, and confirms only those that are on disk. On refusal
     `match_index` is 0, and `rejected_index` is the request's `previous_index`. `hint_index` and
     `hint_term` then name the follower's last entry that could still match (5.3, last paragraph).
     """

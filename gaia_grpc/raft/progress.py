@@ -57,7 +57,7 @@ class Progress:
     is_voter: bool
     next_index: Index
     last_heard_ticks: int
-    """The leader's tick count at the last answer (check-quorum, thesis 6.2)."""
+    """The leader's tick count at the last response that was not from a busy disk."""
     match_index: Index = Index(0)
     state: ProgressState = ProgressState.PROBE
     probe_sent: bool = False
@@ -77,6 +77,20 @@ class Progress:
     """Answers to earlier rounds may be from before the follower went back in time."""
     lost_index: Index = Index(0)
     """Not 0 if it went back in time: it counts for no commit or read until it has this entry."""
+    last_busy_ticks: int = 0
+    """The tick count at the last response that confirmed none of the entries under way.
+
+    It counts for check-quorum (thesis 6.2), but a follower that stores nothing is not healthy."""
+
+    @property
+    def last_response_ticks(self) -> int:
+        return max(self.last_heard_ticks, self.last_busy_ticks)
+
+    def note_response(self, response: AppendResponse, now_ticks: int) -> None:
+        if response.match_index <= self.match_index and response.success and self.window:
+            self.last_busy_ticks = now_ticks
+        else:
+            self.last_heard_ticks = now_ticks
 
     def went_back(self, refusal: AppendResponse) -> bool:
         """Whether the follower has less than it confirmed, as after an older copy of its disk.

@@ -91,6 +91,8 @@ class IdentifyResponse:
     software_version: str = ""
     wall_ms: int = 0
     memory_limit_bytes: int = 0
+    disk_full: bool = False
+    out_of_space: bool = False
 
 
 @dataclass(frozen=True, slots=True)

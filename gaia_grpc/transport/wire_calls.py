@@ -216,6 +216,8 @@ def identify_response_to_proto(response: IdentifyResponse) -> pb.IdentifyRespons
         software_version=response.software_version,
         wall_ms=response.wall_ms,
         memory_limit_bytes=response.memory_limit_bytes,
+        disk_full=response.disk_full,
+        out_of_space=response.out_of_space,
     )
 
 
@@ -241,4 +243,6 @@ def identify_response_from_proto(message: pb.IdentifyResponse) -> IdentifyRespon
         message.software_version,
         message.wall_ms,
         message.memory_limit_bytes,
+        message.disk_full,
+        message.out_of_space,
     )

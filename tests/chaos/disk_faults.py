@@ -81,8 +81,6 @@ class FullDisk(Fault):
 
     def inject(self) -> None:
         self.target, self.disk = next(iter(self.cluster.disks.items()))
-        if self.stage.leader() == self.target:
-            self.stage.unhealthy.add("quorum")
         self.stage.unhealthy.add(self.target)
         self.filled = self.disk.fill()
 

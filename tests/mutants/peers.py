@@ -29,8 +29,8 @@ MUTANTS = (
         "B15",
         "a hung disk is never noticed",
         DISK_WATCH,
-        "        return self.stalled_ticks > 0",
-        "        return False",
+        "            self._write_ticks += 1\n",
+        "",
         (
             "tests/node/test_stalled_disk.py::"
             "test_b15_leader_with_a_hung_disk_is_replaced_and_comes_back",

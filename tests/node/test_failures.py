@@ -15,11 +15,9 @@ from gaia_grpc.errors import (
     OutcomeUnknownError,
     ResourceExhaustedError,
     StorageFailedError,
-    StorageFullError,
     UnavailableError,
 )
 from gaia_grpc.node.api import ReadConsistency
-from gaia_grpc.node.loop import writer
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.messages import Envelope, TimeoutNow
 from gaia_grpc.raft.types import EntryKind, NodeId, Term, WriteBatch
@@ -106,37 +104,6 @@ async def test_failed_disk_ends_one_peer_and_the_others_go_on(
         assert isinstance(cluster.drivers[name].failed.result(), StorageFailedError)
         assert not cluster.drivers[name].status().writable
         assert await read_setting(cluster.drivers[survivor], "task.max_retries") == "7"
-
-
-async def test_full_disk_of_the_leader_is_told_on_every_peer_until_there_is_space(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(writer, "FULL_RETRY_S", 0.01)
-    async with running(LocalCluster(tmp_path)) as cluster:
-        name = await cluster.leader()
-        storage = cluster.directories[name].log
-        write = storage.write
-        full = True
-
-        def write_if_space(batches: Sequence[WriteBatch]) -> None:
-            if full:
-                raise StorageFullError("no space left")
-            write(batches)
-
-        monkeypatch.setattr(storage, "write", write_if_space)
-        # The followers have space, so the pending write is committed all the same.
-        await cluster.drivers[name].propose(enqueue(0), timeout_s=PATIENCE_S)
-        await until(lambda: engine_of(cluster.drivers[name]).disk_full)
-        for each in cluster.names:
-            with pytest.raises(ResourceExhaustedError) as refused:
-                await cluster.drivers[each].propose(enqueue(0), timeout_s=PATIENCE_S)
-            assert refused.value.instance_reason == "STORAGE_FULL"
-            assert await read_setting(cluster.drivers[each], "task.max_retries") == "3"
-        full = False
-        await until(lambda: cluster.drivers[name].status().writable)
-        for each in cluster.names:
-            await cluster.drivers[each].propose(enqueue(0), timeout_s=PATIENCE_S)
-        await cluster.agree()
 
 
 async def test_full_disk_refuses_writes_and_serves_again_when_there_is_space(

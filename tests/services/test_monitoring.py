@@ -296,3 +296,15 @@ async def test_a_secure_peer_shows_readers_its_page_by_https(tmp_path: Path) -> 
             line, _ = await request(served, token=token, ssl=trust)
             assert line.split()[1] == str(status), token
         assert await request(served, token="page") == ["", ""]
+
+
+@pytest.mark.parametrize(
+    ("has_state", "has_caught_up"), [(False, False), (True, False), (True, True)]
+)
+async def test_a_starting_peer_shows_no_counter_that_has_fallen(has_state, has_caught_up):
+    async with serve_peer() as peer, paged(peer) as served:
+        peer.node.set_status(has_state=has_state, has_caught_up=has_caught_up)
+        names = {name for name, _ in await samples(served)}
+    assert {"gaia_writable", "gaia_raft_leader_changes_total"} <= names
+    assert ("gaia_tasks" in names) == has_state
+    assert ("gaia_tasks_enqueued_total" in names) == has_caught_up

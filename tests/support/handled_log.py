@@ -66,6 +66,7 @@ class HandledLog(ABC):
         writable: bool | None = None,
         members: tuple[MemberStatus, ...] | None = None,
         feature_level: int | None = None,
+        **others: object,
     ) -> None:
         """Changes the peer's status and wakes those who wait for a change."""
         if role is not None:
@@ -79,6 +80,7 @@ class HandledLog(ABC):
             self._told["members"] = members
         if feature_level is not None:
             self._told["feature_level"] = feature_level
+        self._told.update(others)
         self._told_event.set()
         self._told_event = asyncio.Event()
 

@@ -14,6 +14,6 @@ real_time.py     compares log time with the wall clocks, and lets it catch up
 outbox.py        outgoing messages: saves needless frames, adds the state's hash
 writer.py        the thread that writes the log to disk
 apply_lag.py     notices that a follower applies the log too late
-disk_watch.py    notices a disk that hangs
+disk_watch.py    notices that this disk, or a majority of disks, stores nothing
 applier.py       applies committed entries, and answers the callers that wait for them
 """

@@ -11,8 +11,8 @@ from gaia_grpc.errors import (
     FailedPreconditionError,
     InvalidArgumentError,
     OverloadedError,
-    ResourceExhaustedError,
 )
+from gaia_grpc.node.api import storage_full
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.large_commands import PIECE_BYTES
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, ProposalQueue
@@ -33,7 +33,7 @@ class Admission:
     ) -> None:
         """`count_not_durable` returns the number of entries that wait to be stored."""
         self.proposals = ProposalQueue()
-        self.disk_full = False
+        self.out_of_space = False
         self._applier = applier
         self._config = config
         self._max_command_size_bytes = max_command_size_bytes
@@ -46,10 +46,8 @@ class Admission:
         """
         self.check_size(command)
         self._check_level(command)
-        if self.disk_full:
-            raise ResourceExhaustedError(
-                "the disk of the leader is full", reason="STORAGE_FULL", retry_after_ms=1_000
-            )
+        if self.out_of_space:
+            raise storage_full()
         # Followers may commit entries that a slow leader has not on disk yet: bounded as well.
         waiting = len(self.proposals) + max(
             self._applier.waiting_proposals, self._count_not_durable()

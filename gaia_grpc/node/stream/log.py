@@ -178,6 +178,8 @@ class StreamLog:
             restored_index=0 if upkeep is None else upkeep.replica.applier.restored_index,
             cell_id=config.cell,
             engine=config.engine_name,
+            has_state=self._is_ready,
+            has_caught_up=self._is_ready,
         )
 
     async def wait_status(self, seen: NodeStatus, *, timeout_s: float) -> NodeStatus:

@@ -44,13 +44,10 @@ def families(reading: Reading) -> Iterator[Metric]:
     yield from _of_status(reading.status)
     if reading.times is not None:
         yield from _of_log(reading.times)
-    if reading.queue is not None:
-        yield from _of_queue(reading.queue)
-        yield from _of_limits(reading.limits)
-        yield from _of_budgets(reading.budgets)
-        yield from _of_schedules(reading.schedules)
-    if reading.records is not None:
-        yield from _of_records(reading.records)
+    for family in _of_state(reading):
+        # Prometheus takes a counter that falls for a reset, and counts all its events again.
+        if family.type != "counter" or reading.status.has_caught_up:
+            yield family
     yield _gauge(
         "gaia_backup_last_success_timestamp_seconds",
         "When the last backup was written and verified; 0 if this peer knows of none",
@@ -60,6 +57,16 @@ def families(reading: Reading) -> Iterator[Metric]:
     yield _gauge("gaia_calls_running", "Calls with one answer that run now", reading.calls.running)
     yield _gauge("gaia_streams_open", "Subscriptions and watches", reading.calls.streams)
     yield from _of_student_metrics(reading.gate)
+
+
+def _of_state(reading: Reading) -> Iterator[Metric]:
+    if reading.queue is not None:
+        yield from _of_queue(reading.queue)
+        yield from _of_limits(reading.limits)
+        yield from _of_budgets(reading.budgets)
+        yield from _of_schedules(reading.schedules)
+    if reading.records is not None:
+        yield from _of_records(reading.records)
 
 
 def _of_status(status: NodeStatus) -> Iterator[Metric]:

@@ -59,6 +59,8 @@ class Reader:
     async def read(self) -> Reading:
         status, times = self._log.status(), self._times()
         own = status, self._calls, self._gate, self._last_backup.wall_ms(status.cluster_id), times
+        if not status.has_state:
+            return Reading(*own)
         try:
             stats = query_pb2.Query(get_queue_stats=task_pb2.GetQueueStatsRequest(by_type=True))
             queue = (await self._ask(stats)).get_queue_stats

@@ -975,6 +975,8 @@ class IdentifyResponse(_message.Message):
     SOFTWARE_VERSION_FIELD_NUMBER: _builtins.int
     WALL_MS_FIELD_NUMBER: _builtins.int
     MEMORY_LIMIT_BYTES_FIELD_NUMBER: _builtins.int
+    DISK_FULL_FIELD_NUMBER: _builtins.int
+    OUT_OF_SPACE_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     """Node id of the responding peer."""
     peer_uuid: _builtins.str
@@ -993,6 +995,10 @@ class IdentifyResponse(_message.Message):
     """Its wall clock in milliseconds since 1970; 0 from older versions."""
     memory_limit_bytes: _builtins.int
     """Memory that its process may use, while its data directory is empty; otherwise 0."""
+    disk_full: _builtins.bool
+    """Whether its log has found no space on its disk."""
+    out_of_space: _builtins.bool
+    """Whether it knows that too few voters have space, so that the cluster can store no write."""
     @_builtins.property
     def listed_peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___ListedPeer]:
         """Its list of peers, sorted by node id."""
@@ -1020,10 +1026,12 @@ class IdentifyResponse(_message.Message):
         software_version: _builtins.str = ...,
         wall_ms: _builtins.int = ...,
         memory_limit_bytes: _builtins.int = ...,
+        disk_full: _builtins.bool = ...,
+        out_of_space: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["founding", b"founding"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["bootstrapping", b"bootstrapping", "client_address", b"client_address", "empty", b"empty", "feature_level", b"feature_level", "founding", b"founding", "listed_peers", b"listed_peers", "memory_limit_bytes", b"memory_limit_bytes", "node_id", b"node_id", "peer_uuid", b"peer_uuid", "settings", b"settings", "software_version", b"software_version", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bootstrapping", b"bootstrapping", "client_address", b"client_address", "disk_full", b"disk_full", "empty", b"empty", "feature_level", b"feature_level", "founding", b"founding", "listed_peers", b"listed_peers", "memory_limit_bytes", b"memory_limit_bytes", "node_id", b"node_id", "out_of_space", b"out_of_space", "peer_uuid", b"peer_uuid", "settings", b"settings", "software_version", b"software_version", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1,0 +1,55 @@
+"""Real file systems fill up, one after the other."""
+
+import asyncio
+import os
+from contextlib import suppress
+
+import pytest
+
+from gaia_grpc.client import Client
+from gaia_grpc.errors import OutcomeUnknownError, ResourceExhaustedError, UnavailableError
+from gaia_grpc.testing.disk import small_disk_missing
+from gaia_grpc.testing.injured import InjuredCluster
+from tests.support.local_cluster import until
+from tests.support.patience import PATIENCE_S
+
+pytestmark = pytest.mark.e2e
+
+DISKS = dict.fromkeys(("n1", "n2", "n3"), 32 << 20)
+LEASE_S = 6
+
+
+def writers(cluster):
+    return [name for name, status in cluster.statuses().items() if status.writable]
+
+
+async def test_one_full_disk_stops_nothing_and_three_expire_nothing():
+    if why := small_disk_missing():
+        pytest.skip(why)
+    async with InjuredCluster(3, small_disks=DISKS) as cluster, cluster.client() as client:
+        first = cluster.leader()
+        cluster.disks[first].fill()
+        while first in writers(cluster):
+            await client.tasks.enqueue("essay", os.urandom(100_000))
+        await until(lambda: cluster.leader() != first)
+        lock = (await client.locks.acquire("grades", owner="a", lease=LEASE_S)).lock
+
+        for name in DISKS.keys() - {first}:
+            cluster.disks[name].fill()
+        async with asyncio.timeout(PATIENCE_S):
+            while writers(cluster):
+                with suppress(OutcomeUnknownError, ResourceExhaustedError, UnavailableError):
+                    await client.locks.renew(lock, timeout=1)
+                    await client.tasks.enqueue("essay", os.urandom(100_000), timeout=1)
+        # Together, these calls retry for longer than the lease lasts.
+        for address in cluster.addresses:
+            async with Client.connect([address], discover_peers=False) as single:
+                with pytest.raises(ResourceExhaustedError, match="disk is full") as refused:
+                    await single.tasks.enqueue("essay", timeout=LEASE_S / 2)
+            assert refused.value.instance_reason == "STORAGE_FULL"
+        assert (await client.locks.get("grades")).lock.fencing_token == lock.fencing_token
+
+        for disk in cluster.disks.values():
+            disk.free()
+        await until(lambda: len(writers(cluster)) == len(DISKS))
+        assert (await client.locks.renew(lock)).lock.fencing_token == lock.fencing_token
