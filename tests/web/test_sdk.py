@@ -226,6 +226,8 @@ async def test_the_login_page_of_a_guest_network_is_no_answer(lesson):
     answers = [
         {"status": 200, "body": "<h1>Welcome</h1>"},
         {"status": 200, "json": {}},
+        {"status": 403, "body": "<h1>Forbidden</h1>"},
+        {"status": 404, "body": "404 page not found"},
         {"status": 400, "json": {"code": "invalid_argument"}},
     ]
 

@@ -156,6 +156,23 @@ async def test_a_lesson_from_the_code_to_the_marks(school):
         assert asked.count("GetWork") < 30
 
 
+async def test_the_responses_of_a_proxy_lose_no_name_and_no_text(school):
+    room = await open_room(school.client, [FREE, TEXT])
+    async with phone(school, scan_path(school.key, room.code)) as page:
+
+        async def respond_once(path, **response):
+            await page.route(f"**/{path}", lambda route: route.fulfill(**response), times=1)
+
+        await respond_once("join/take", status=200, json={"login": "required"})
+        await respond_once("GetWork", status=403, json={"code": "permission_denied"})
+        await respond_once("SubmitAnswer", status=404, body="404 page not found")
+        await respond_once("SubmitAnswer", status=200, body="<h1>Welcome</h1>")
+        await pick(page, "Ben")
+        await hand_in(page, "That it floats")
+        await expect(page.get_by_label("Question 1: Handed in")).to_be_visible()
+        assert [each.text for each in await room.answers()] == ["That it floats"]
+
+
 async def test_without_a_network_no_text_and_no_try_is_lost(school):
     room = await open_room(school.client, [FREE, TEXT])
     async with phone(school, scan_path(school.key, room.code)) as page:
