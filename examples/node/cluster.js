@@ -10,6 +10,7 @@ const { GAIA_CLUSTER, GAIA_CREDENTIALS, GAIA_PROTOS } = process.env;
 const DEADLINE_MS = 3000;
 const MAX_DEADLINE_MS = 60_000;
 const NO_ANSWER = ["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"];
+const FINAL_IN_GRPC = /Method not found!|larger than|metadata (size|has)/;
 
 const protos = GAIA_PROTOS ?? fileURLToPath(new URL("../../protos", import.meta.url));
 const files = ["session", "task", "alert", "metrics"].map((it) => `gaia/${it}/v1/${it}.proto`);
@@ -59,7 +60,10 @@ async function recover(error, used, pauseMs = 200) {
   const [waitMs] = error.metadata?.get("gaia-retry-after-ms") ?? [];
   const code = grpc.status[error.code] ?? "";
   const isBusy = waitMs && code === "RESOURCE_EXHAUSTED";
-  if (!isBusy && !NO_ANSWER.includes(code)) throw error;
+  // A proxy's status, such as the 404 of a missing route, is never a refusal.
+  const isProxy =
+    error.metadata?.get("gaia-reason").length === 0 && !FINAL_IN_GRPC.test(error.details);
+  if (!isBusy && !isProxy && !NO_ANSWER.includes(code)) throw error;
   console.error(`trying again: ${error.message}`);
   // A frozen peer would get its turn until keepalive notices. It never joins a new channel.
   // Behind a load balancer, only a new channel reaches another peer.

@@ -2,6 +2,7 @@
 
 import logging
 import os
+import re
 import socket
 import threading
 import time
@@ -20,6 +21,7 @@ ADDRESSES = os.getenv("GAIA_CLUSTER", "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1
 PROTOS = Path(os.getenv("GAIA_PROTOS") or Path(__file__).parent / "../../protos")
 DEADLINE_S, MAX_DEADLINE_S = 3, 60
 NO_ANSWER = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "INTERNAL", "UNKNOWN"}
+FINAL_IN_GRPC = re.compile("Method not found!|larger than max|metadata (size|has)")
 METADATA = [("gaia-require-leader", "true")]  # a peer that is cut off refuses at once
 OPTIONS = {
     "grpc.service_config": (PROTOS / "service_config.json").read_text(),
@@ -58,9 +60,12 @@ def later(seconds: float, action: Callable[[], object]) -> threading.Timer:
 def recover(error: Any, used: Connection) -> None:
     """Raises a refusal. After any other error, prepares the next attempt."""
     global connection
-    wait_ms = dict(error.trailing_metadata() or ()).get("gaia-retry-after-ms")
+    trailers = dict(error.trailing_metadata() or ())
+    wait_ms = trailers.get("gaia-retry-after-ms")
     is_busy = wait_ms and error.code().name == "RESOURCE_EXHAUSTED"
-    if not is_busy and error.code().name not in NO_ANSWER:
+    # A proxy's status, such as the 404 of a missing route, is never a refusal.
+    is_proxy = "gaia-reason" not in trailers and not FINAL_IN_GRPC.search(error.details() or "")
+    if not is_busy and not is_proxy and error.code().name not in NO_ANSWER:
         raise error
     logging.getLogger("gaia").warning("trying again: %s", error.details())
     with lock:

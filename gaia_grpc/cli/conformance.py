@@ -42,6 +42,9 @@ def conformance(
     balanced: Annotated[
         bool, typer.Option("--balanced", help="Connect the programs through a load balancer.")
     ] = False,
+    no_route: Annotated[
+        bool, typer.Option("--no-route", help="Also test with a proxy that responds with 404.")
+    ] = False,
 ) -> int:
     """Test your gRPC programs against faults of three peers.
 
@@ -49,7 +52,7 @@ def conformance(
     each program must do.
     """
     from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
-    from gaia_grpc.testing._conformance._run import FAULTS, SLOW_LINE, run_test
+    from gaia_grpc.testing._conformance._run import FAULTS, NO_ROUTE, SLOW_LINE, run_test
 
     use_none()
     use_transport(context, transport)
@@ -62,7 +65,7 @@ def conformance(
             for role, commands in roles.items()
             for number, command in enumerate(commands or (), 1)
         ]
-        faults = [*(only or FAULTS), *[SLOW_LINE] * slow_line]
+        faults = [*(only or FAULTS), *[SLOW_LINE] * slow_line, *[NO_ROUTE] * no_route]
         run_test(programs, faults, _tell, balanced=balanced)
         if json_output:
             print_plain_json({"programs": [_described(each) for each in programs]})

@@ -14,7 +14,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import peer_environment
 from gaia_grpc.testing._conformance._programs import RULES
-from gaia_grpc.testing._conformance._run import FAULTS, SLOW_LINE
+from gaia_grpc.testing._conformance._run import FAULTS, NO_ROUTE, OPTIONAL_FAULTS, SLOW_LINE
 from gaia_grpc.testing.process import PORT_SHARES
 from tests.e2e.support import report
 from tests.e2e.test_other_clients import EXAMPLES, ROOT, need
@@ -24,8 +24,8 @@ LANGUAGES = ("node", "go", "python")
 ROLES = ("worker", "subscriber", "sender")
 TIMEOUT_S = 900
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
-CHOSEN_FAULTS = list(FAULTS) if IS_LONG else ["lose-responses", "freeze-follower"]
-"""A fault takes 20 s. These two make a program retry its calls and leave a silent peer."""
+CHOSEN_FAULTS = [*(FAULTS if IS_LONG else ["lose-responses", "freeze-follower"]), NO_ROUTE]
+"""A peer's fault takes 20 s. These make a program retry its calls and leave a silent peer."""
 NO_DEADLINES_OR_KEEPALIVE = {
     ", timeout=deadline_s": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
@@ -142,12 +142,26 @@ def test_the_examples_and_the_sdk_need_only_a_balancer_and_a_slow_line(tmp_path)
     assert programs[0]["pauseSeconds"][SLOW_LINE] > 20  # 3 MB at 1 Mbit/s
 
 
+@pytest.mark.long
+@pytest.mark.timeout(TIMEOUT_S)
+def test_programs_that_take_a_404_for_a_rejection_fail_without_a_route(tmp_path):
+    exits = spoil(tmp_path / "exits", "subscriber", {" and not is_proxy": ""})
+    only_reports = ' and not (is_proxy and "Pool" not in threading.current_thread().name)'
+    discards = spoil(tmp_path / "discards", "worker", {" and not is_proxy": only_reports})
+    arguments = [f"--worker={discards}", f"--subscriber={exits}", "--no-route"]
+    done = run_conformance(arguments, TRANSPORTS[0], ["lose-responses"])
+    assert [each["brokenRules"] for each in json.loads(done.stdout)["programs"]] == [
+        {"result": "in no-route, it discarded a result after a proxy's 404"},
+        {"contract": "in no-route, it exited with 1"},
+    ]
+
+
 def test_each_rule_has_a_spoilt_example_and_the_page_names_all(tmp_path):
     assert {rule for rule, *how in (*SPOILT, IMPATIENT) if spoil(tmp_path / rule, *how)} == set(
         RULES
     )
     page = (ROOT / "docs/apps/conformance.md").read_text()
-    assert [name for name in (*RULES, *FAULTS, SLOW_LINE) if f"`{name}`" not in page] == []
+    assert [name for name in (*RULES, *FAULTS, *OPTIONAL_FAULTS) if f"`{name}`" not in page] == []
 
 
 @pytest.mark.parametrize(

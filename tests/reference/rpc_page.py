@@ -50,7 +50,8 @@ your language's package for `google.rpc`; `protos/` neither imports nor contains
 [BatchService](#batchservice) has only this form, in `status_details`.
 
 An error without a reason comes from gRPC itself or from a proxy: a broken connection, a deadline,
-or a message or metadata too large to be read. Go by its code.
+or a message or metadata too large to be read. See
+[which to retry](../apps/other-languages.md#retry).
 
 ## Service config
 

@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"log"
 	"os"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -26,6 +27,8 @@ import (
 const deadline, maxDeadline = 3 * time.Second, time.Minute
 
 var addresses = strings.Split(Env("GAIA_CLUSTER", "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053"), ",")
+
+var finalInGRPC = regexp.MustCompile("Method not found!|larger than max|metadata (size|has)")
 
 //go:embed service_config.json
 var serviceConfig string
@@ -65,16 +68,19 @@ func requireLeader(ctx context.Context) context.Context {
 // retry reports false after a success or a refusal. Otherwise it prepares the next attempt.
 func (c *Conn) retry(err error, trailer metadata.MD, used *grpc.ClientConn) bool {
 	wait, asked := 200*time.Millisecond, trailer.Get("gaia-retry-after-ms")
-	switch status.Code(err) {
-	case codes.DeadlineExceeded, codes.Canceled:
+	code := status.Code(err)
+	// A proxy's status, such as the 404 of a missing route, is never a refusal.
+	isProxy := err != nil && len(trailer.Get("gaia-reason")) == 0 && !finalInGRPC.MatchString(err.Error())
+	switch {
+	case code == codes.DeadlineExceeded, code == codes.Canceled:
 		// A frozen peer would get its turn until keepalive notices. It never joins a new channel.
 		c.replace(used)
-	case codes.Unavailable, codes.Internal, codes.Unknown:
+	case code == codes.Unavailable, code == codes.Internal, code == codes.Unknown, isProxy:
 		if len(addresses) == 1 { // behind a load balancer, only a new channel reaches another peer
 			c.replace(used)
 		}
 	default:
-		if len(asked) == 0 || status.Code(err) != codes.ResourceExhausted {
+		if len(asked) == 0 || code != codes.ResourceExhausted {
 			return false
 		}
 	}

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager
 
+from gaia_grpc.testing._conformance._error_server import NOT_FOUND, serve_error
 from gaia_grpc.testing.injured import InjuredCluster
 
 BALANCER = "balancer"
@@ -23,6 +25,7 @@ class Lines:
     def __init__(self, cluster: InjuredCluster, names: Sequence[str], *, balanced: bool) -> None:
         self._network, self._node_ids, self._names = cluster.network, cluster.node_ids, names
         self._balanced = balanced
+        self._address_of = cluster.address
         self._peers = {
             name: {
                 node_id: self._network.link(name, _port(node_id), cluster.address(node_id))
@@ -59,6 +62,21 @@ class Lines:
         for port in map(_port, self._node_ids):
             for name in self._names:
                 self._network.lose(port, name)
+
+    @contextmanager
+    def without_route(self) -> Iterator[None]:
+        """Responds to every request with 404, like a proxy that has just restarted."""
+        with serve_error(*NOT_FOUND) as address:
+            for node_id in self._node_ids:
+                self._reconnect(node_id, address)
+            yield
+            for node_id in self._node_ids:
+                self._reconnect(node_id, self._address_of(node_id))
+
+    def _reconnect(self, node_id: str, address: str) -> None:
+        for name in self._names:
+            self._network.redirect(name, _port(node_id), address)
+            self._network.reset(name, _port(node_id))
 
     def slow_down(self, bytes_per_s: float) -> None:
         """Limits what each program receives."""
