@@ -2,7 +2,9 @@
 
 import asyncio
 import os
+import time
 from contextlib import suppress
+from itertools import cycle
 
 import pytest
 
@@ -39,11 +41,11 @@ async def test_one_full_disk_stops_nothing_and_three_expire_nothing():
         async with asyncio.timeout(PATIENCE_S):
             while writers(cluster):
                 with suppress(OutcomeUnknownError, ResourceExhaustedError, UnavailableError):
-                    await client.locks.renew(lock, timeout=1)
+                    await client.locks.renew(lock, lease=LEASE_S, timeout=1)
                     await client.tasks.enqueue("essay", os.urandom(100_000), timeout=1)
-        # Together, these calls retry for longer than the lease lasts.
-        for address in cluster.addresses:
-            async with Client.connect([address], discover_peers=False) as single:
+        lease_end_s, addresses = time.monotonic() + LEASE_S, cycle(cluster.addresses)
+        while time.monotonic() < lease_end_s:
+            async with Client.connect([next(addresses)], discover_peers=False) as single:
                 with pytest.raises(ResourceExhaustedError, match="disk is full") as refused:
                     await single.tasks.enqueue("essay", timeout=LEASE_S / 2)
             assert refused.value.instance_reason == "STORAGE_FULL"
