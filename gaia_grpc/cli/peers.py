@@ -4,14 +4,20 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Annotated
 
 import typer
 from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.ask import ask, ask_peer
-from gaia_grpc.cli.connect import is_leader, peer_statuses, require_peer, running_peers
+from gaia_grpc.cli.connect import (
+    REACH_TIMEOUT_S,
+    is_leader,
+    peer_statuses,
+    require_peer,
+    running_peers,
+)
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
 from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
 from gaia_grpc.cli.upkeep.peers import release_of
@@ -74,9 +80,7 @@ def move_peers(
     If the client addresses have changed too, give the new ones with --cluster.
     """
     moves = dict(map(_parse_peer, peers))
-    addresses = parse_cluster(cluster)
-    require_peer(addresses)
-    for target in running_peers(peer_statuses(addresses, 2.0)):
+    for target in running_peers(_statuses(parse_cluster(cluster))):
         _redirect(target, moves)
     until_s = time.monotonic() + ELECTION_TIMEOUT_S
     while not is_leader(_leader_status(cluster)):
@@ -191,12 +195,24 @@ def _leader_status(cluster: str) -> cluster_pb2.GetStatusResponse:
 
 def _find_leader(cluster: str) -> tuple[str, cluster_pb2.GetStatusResponse]:
     """Returns the leader and its status; without a leader, the peer that knows most members."""
-    addresses = parse_cluster(cluster)
-    found = [(at, answer) for at, answer in peer_statuses(addresses, 2.0).items() if answer]
+    found = [(at, answer) for at, answer in _statuses(parse_cluster(cluster)).items() if answer]
     if not found:
-        require_peer(addresses)
         raise UnavailableError("no peer responded in time, but one does now: try again")
     return max(found, key=lambda each: (is_leader(each[1]), len(each[1].peers)))
+
+
+def _statuses(addresses: Sequence[str]) -> dict[str, cluster_pb2.GetStatusResponse | None]:
+    """Asks briefly, so that a lost peer delays no command.
+
+    Asks again for longer if all peers, or the leader that they name, are too distant for that.
+    """
+    statuses = peer_statuses(addresses)
+    responses = [each for each in statuses.values() if each]
+    if not responses:
+        require_peer(addresses)
+    elif {each.leader_id for each in responses} <= {"", *(each.node_id for each in responses)}:
+        return statuses
+    return peer_statuses(addresses, REACH_TIMEOUT_S)
 
 
 def _require_leader(status: cluster_pb2.GetStatusResponse) -> None:

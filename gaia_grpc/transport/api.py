@@ -355,7 +355,10 @@ class PeerTransport(Protocol):
     async def identify_at(
         self, address: str, request: IdentifyRequest, timeout_s: float
     ) -> IdentifyResponse:
-        """Returns the identity of the peer at any address; raises like `identify`."""
+        """Returns the identity of the peer at any address.
+
+        Raises like `identify`, but as soon as an attempt to connect has failed.
+        """
         ...
 
     async def close(self) -> None:

@@ -343,7 +343,7 @@ class GrpcTransport:
         link = self._links.get(peer)
         if link is None or self._closed:
             raise UnavailableError(f"no way to peer {peer}")
-        return await _identify(link.stub, f"peer {peer}", request, timeout_s)
+        return await _identify(link.stub, f"peer {peer}", request, timeout_s, wait_for_ready=True)
 
     async def identify_at(
         self, address: str, request: IdentifyRequest, timeout_s: float
@@ -353,7 +353,9 @@ class GrpcTransport:
             raise UnavailableError("this peer is stopping")
         async with self._channels.open(address) as channel:
             stub = raft_pb2_grpc.RaftServiceStub(channel)
-            return await _identify(stub, f"the peer at {address}", request, timeout_s)
+            return await _identify(
+                stub, f"the peer at {address}", request, timeout_s, wait_for_ready=False
+            )
 
     async def close(self) -> None:
         if self._closed:
@@ -375,11 +377,16 @@ class GrpcTransport:
 
 
 async def _identify(
-    stub: raft_pb2_grpc.RaftServiceAsyncStub, who: str, request: IdentifyRequest, timeout_s: float
+    stub: raft_pb2_grpc.RaftServiceAsyncStub,
+    who: str,
+    request: IdentifyRequest,
+    timeout_s: float,
+    *,
+    wait_for_ready: bool,
 ) -> IdentifyResponse:
     try:
         message = await stub.Identify(
-            identify_request_to_proto(request), timeout=timeout_s, wait_for_ready=True
+            identify_request_to_proto(request), timeout=timeout_s, wait_for_ready=wait_for_ready
         )
         return identify_response_from_proto(message)
     except grpc.aio.AioRpcError as error:

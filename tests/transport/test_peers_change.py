@@ -217,8 +217,8 @@ async def test_an_address_that_is_no_members_can_be_asked(cluster: Cluster) -> N
     a.transport.set_peers({})
     assert (await a.transport.identify_at(b.address, ASK, WAIT_S)).peer_uuid == "uuid-b"
     await b.stop()
-    with pytest.raises(UnavailableError, match="does not answer"):
-        await a.transport.identify_at(b.address, ASK, 0.2)
+    with pytest.raises(UnavailableError, match="does not answer: UNAVAILABLE"):
+        await a.transport.identify_at(b.address, ASK, WAIT_S)
 
 
 async def test_a_question_on_a_link_that_ends_is_unavailable(cluster: Cluster) -> None:

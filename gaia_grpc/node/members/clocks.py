@@ -6,13 +6,14 @@ import asyncio
 
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.clock import Clock
-from gaia_grpc.node.loop.real_time import Clocks
+from gaia_grpc.node.loop.real_time import CHECK_TIMEOUT_S, Clocks
 from gaia_grpc.node.members.membership import Membership
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.state.base.catching_up import MAX_LAG_MS
 from gaia_grpc.transport.api import IdentifyRequest, PeerTransport
 
-ASK_TIMEOUT_S = 0.5
+ASK_TIMEOUT_S = CHECK_TIMEOUT_S / 2
+"""A check takes two round trips: this one, and the commit of its result."""
 
 
 async def read_clocks(membership: Membership, transport: PeerTransport, clock: Clock) -> Clocks:
