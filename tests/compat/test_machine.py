@@ -19,7 +19,7 @@ from gaia_grpc.cli.main import main
 from tests.cli.init.school import STUDENTS, make_machines
 from tests.compat.interface import unpack
 from tests.compat.machine import BACKUPS, PORT, RECOVERY_KEY, SERVICES, status_of, unpack_machine
-from tests.compat.releases import HERE, WITH_SETS, read_json, releases_with
+from tests.compat.releases import HERE, WITH_SETS, oldest_and_newest_in_ci, read_json, releases_with
 from tests.support.doors import PUBLISH, batch
 from tests.support.patience import PATIENCE_S
 
@@ -27,7 +27,9 @@ pytestmark = [
     pytest.mark.e2e,
     pytest.mark.skipif(sys.platform != "linux", reason="`gaia init` is for Linux"),
 ]
-each_release = pytest.mark.parametrize("release", releases_with("machine.tar.xz"))
+each_release = pytest.mark.parametrize(
+    "release", oldest_and_newest_in_ci(releases_with("machine.tar.xz"))
+)
 
 OWN = (
     "etc/gaia/doors.toml etc/gaia/names.csv etc/gaia/client-secret etc/gaia/pages.pem "
@@ -112,7 +114,7 @@ def test_a_new_machine_is_restored_from_its_backup_folder(release, machine, tmp_
     assert_school_works(machine, facts)
 
 
-@pytest.mark.parametrize("release", WITH_SETS)
+@pytest.mark.parametrize("release", oldest_and_newest_in_ci(WITH_SETS))
 def test_a_sealed_set_up_gives_back_each_file(release, tmp_path):
     """`unpack_machine` seals it anew, so only here a command gets the bytes of the release."""
 

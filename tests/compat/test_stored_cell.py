@@ -9,12 +9,17 @@ import pytest
 from gaia_grpc.testing import JetStreamCluster, free_ports
 from gaia_grpc.testing.nats_servers import NatsServers
 from tests.compat.record import CELL, ONE_SERVER
-from tests.compat.releases import Stored, releases_with, wait_for_level_of_today
+from tests.compat.releases import (
+    Stored,
+    oldest_and_newest_in_ci,
+    releases_with,
+    wait_for_level_of_today,
+)
 
 pytestmark = pytest.mark.e2e
 
 
-@pytest.fixture(params=releases_with("cell.tar.xz"))
+@pytest.fixture(params=oldest_and_newest_in_ci(releases_with("cell.tar.xz")))
 def stored(request, tmp_path) -> Stored:
     return Stored.unpack(request.param, "cell.tar.xz", tmp_path)
 
