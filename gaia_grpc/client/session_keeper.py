@@ -24,6 +24,8 @@ NAME_PAUSE_S = 1.0
 FIRST_PAUSE_S = 0.25
 LONGEST_PAUSE_S = 5.0
 BLOCKED_S = 2.0
+RETRY_SHARE = 0.1
+"""The pause after a failed heartbeat, as a share of the usual one."""
 SESSION_LOST = ("SESSION_FAILED", "STALE_INCARNATION", "NOT_FOUND")
 """Reasons of errors after which a session must register again."""
 
@@ -63,6 +65,7 @@ class SessionKeeper:
         self._name_wait_s = name_wait_s
         self._attempts = attempts
         self._draw = draw
+        self._heartbeat_failed = False
         self._registering = asyncio.Lock()
         self._request_id = ""
 
@@ -138,6 +141,8 @@ class SessionKeeper:
         loop = asyncio.get_running_loop()
         while True:
             pause_s = self._interval_s * (0.9 + 0.1 * self._draw())
+            if self._heartbeat_failed:  # its retries have used up a third of the session's timeout
+                pause_s *= RETRY_SHARE
             due = loop.time() + pause_s
             try:
                 async with asyncio.timeout(pause_s):
@@ -171,7 +176,11 @@ class SessionKeeper:
             return
         except GaiaError as error:
             self._counters.note(error)
+            if not self._heartbeat_failed:
+                LOG.warning("worker %s can't send heartbeats: %s", self._registration.name, error)
+            self._heartbeat_failed = True
             return
+        self._heartbeat_failed = False
         self.has_surplus = answer.session.claimed_tasks > min(known, len(self._attempts()))
         # The cluster must count at least the claims that were held before and after the call.
         held = [attempt for attempt in held if attempt.in_handler]
