@@ -3,11 +3,18 @@
 import asyncio
 import threading
 from contextlib import asynccontextmanager, suppress
+from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
 from gaia_grpc.config import StorageConfig
-from gaia_grpc.errors import OutcomeUnknownError, ResourceExhaustedError, StorageFullError
+from gaia_grpc.errors import (
+    OutcomeUnknownError,
+    ResourceExhaustedError,
+    StorageFullError,
+    UnavailableError,
+)
 from gaia_grpc.node import handover
 from gaia_grpc.node.loop import writer
 from gaia_grpc.node.loop.disk_watch import DiskWatch
@@ -181,3 +188,15 @@ def test_a_stall_is_judged_by_the_speed_of_the_other_disks(others_ticks, tolerat
     assert not watch.cannot_store
     watch.tick()
     assert watch.cannot_store
+
+
+async def test_a_transfer_fails_at_once_if_the_old_leader_wins_again(tmp_path):
+    cluster = LocalCluster(tmp_path)
+    async with running(cluster):
+        disks = Disks(cluster, await cluster.leader())
+        await cluster.agree()
+        engine, before = engine_of(disks.leader), disks.leader.status()
+        disks.full.add(disks.names[1])
+        log = SimpleNamespace(status=lambda: replace(before, term=before.term + 2))
+        with pytest.raises(UnavailableError, match="did not go"):
+            await handover.transfer(engine, log, disks.names[1], {}, 3_600)
