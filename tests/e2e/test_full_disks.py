@@ -8,6 +8,7 @@ from itertools import cycle
 
 import pytest
 
+from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client
 from gaia_grpc.errors import OutcomeUnknownError, ResourceExhaustedError, UnavailableError
 from gaia_grpc.testing.disk import small_disk_missing
@@ -25,7 +26,7 @@ def writers(cluster):
     return [name for name, status in cluster.statuses().items() if status.writable]
 
 
-async def test_one_full_disk_stops_nothing_and_three_expire_nothing():
+async def test_one_full_disk_stops_nothing_and_three_expire_nothing(capsys):
     if why := small_disk_missing():
         pytest.skip(why)
     async with InjuredCluster(3, small_disks=DISKS) as cluster, cluster.client() as client:
@@ -50,6 +51,11 @@ async def test_one_full_disk_stops_nothing_and_three_expire_nothing():
                     await single.tasks.enqueue("essay", timeout=LEASE_S / 2)
             assert refused.value.instance_reason == "STORAGE_FULL"
         assert (await client.locks.get("grades")).lock.fencing_token == lock.fencing_token
+        for command in ("status", "doctor"):
+            assert await asyncio.to_thread(main, [command, "--cluster", cluster.addresses[0]]) == 1
+            shown = capsys.readouterr().out
+            assert f"the disk of {first} is full" in shown
+            assert "no leader" not in shown
 
         for disk in cluster.disks.values():
             disk.free()

@@ -9,6 +9,7 @@ from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.clock import length_text, troubles
 from gaia_grpc.cli.connect import NO_HEALTHY_PEER
+from gaia_grpc.cli.status_view import own_problem
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.common.addresses import split_target
 from gaia_grpc.http2.choice import describe_transports
@@ -128,6 +129,9 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
     leaders = [answer for answer in living if answer.leader_id == answer.node_id]
     lost = {each.node_id for answer in leaders for each in answer.peers if not each.reachable}
     routes = _describe_failing_routes(living)
+    if problems := [problem for answer in living if (problem := own_problem(answer))]:
+        problems += [f"{address} does not answer: start it" for address in silent]
+        return Finding("peers", False, "; ".join((*problems, *routes)))
     if moved := _find_moved(living):
         return Finding("peers", False, "; ".join((_describe_moves(moved), *routes)))
     if not any(answer.writable for answer in living):
@@ -223,7 +227,7 @@ def _check_versions(living: Living) -> Finding:
     versions = sorted(set(found.values()))
     level = max((answer.feature_level for answer in living), default=0)
     highest = min((answer.software_feature_level for answer in living), default=0)
-    if len(versions) == 1 and level < highest:
+    if len(versions) == 1 and level < highest and not all(each.loading for each in living):
         text = (
             f"all peers run {versions[0]}, but the feature level is {level} of {highest}: to "
             "finish the upgrade, remove GAIA_CONSENSUS_MAX_FEATURE_LEVEL and restart each peer"
