@@ -6,13 +6,13 @@ from collections.abc import Callable
 
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc.common.out_of_space import storage_full
 from gaia_grpc.config import ConsensusConfig
 from gaia_grpc.errors import (
     FailedPreconditionError,
     InvalidArgumentError,
     OverloadedError,
 )
-from gaia_grpc.node.api import storage_full
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.large_commands import PIECE_BYTES
 from gaia_grpc.node.loop.pending import RETRY_AFTER_MS, ProposalQueue
