@@ -1,11 +1,15 @@
 """When a starting or joining peer counts its state as loaded."""
 
+import asyncio
 from dataclasses import replace
 
 import pytest
+from gaia.command.v1.command_pb2 import Command
 
 from gaia_grpc.node.loop import applier
+from gaia_grpc.node.snapshots.restoring import Restorer
 from gaia_grpc.node.stream.log import StreamLog
+from gaia_grpc.transport.api import ForwardedCall
 from tests.support.local_cluster import FAST, LocalCluster, enqueue, running, until
 from tests.support.patience import PATIENCE_S
 from tests.support.stream_cell import running_cell
@@ -79,3 +83,30 @@ async def test_replica_has_its_state_once_it_has_started(monkeypatch):
     async with running_cell("n1") as cell:
         assert before == [False]
         assert cell.logs["n1"].status().has_state
+
+
+async def test_leader_without_its_state_refuses_no_forwarded_command_for_its_level(
+    tmp_path, monkeypatch
+):
+    may_load, read = asyncio.Event(), Restorer._read
+
+    async def read_late(self, reader):
+        await may_load.wait()
+        return await read(self, reader)
+
+    command = Command(acquire_lock={"name": "grades", "holder": "ana"}).SerializeToString()
+    call = ForwardedCall(command, int(PATIENCE_S * 1000))
+    async with running(LocalCluster(tmp_path, ("n1",))) as cluster:
+        old = cluster.drivers[await cluster.leader()]
+        await old.take_snapshot(timeout_s=PATIENCE_S)
+        await cluster.close()
+        monkeypatch.setattr(Restorer, "_read", read_late)
+        starting = asyncio.create_task(cluster.start("n1"))
+        await until(lambda: cluster.drivers.get("n1", old) is not old)
+        driver = cluster.drivers["n1"]
+        await until(lambda: driver.status().leader_id == "n1")
+        early = await driver.inbound.peer.router.answer_forwarded(call)
+        may_load.set()
+        await starting
+        assert early.reason == "NO_QUORUM"
+        await driver.propose(command, timeout_s=PATIENCE_S)

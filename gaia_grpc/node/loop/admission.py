@@ -12,6 +12,7 @@ from gaia_grpc.errors import (
     FailedPreconditionError,
     InvalidArgumentError,
     OverloadedError,
+    UnavailableError,
 )
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.large_commands import PIECE_BYTES
@@ -39,13 +40,14 @@ class Admission:
         self._max_command_size_bytes = max_command_size_bytes
         self._count_not_durable = count_not_durable
 
-    def check(self, command: bytes, large_size_bytes: int) -> None:
+    def check(self, command: bytes, large_size_bytes: int, *, is_loaded: bool = True) -> None:
         """Raises like `Engine.propose` for a client's command that has no place in the log now.
 
-        `large_size_bytes` is the size of the commands that are being sent in pieces.
+        `large_size_bytes` is the size of the commands that are being sent in pieces. `is_loaded`
+        says whether the state has all that earlier leaders committed.
         """
         self.check_size(command)
-        self._check_level(command)
+        self._check_level(command, is_loaded)
         if self.out_of_space:
             raise storage_full()
         # Followers may commit entries that a slow leader has not on disk yet: bounded as well.
@@ -77,7 +79,7 @@ class Admission:
                 reason="COMMAND_TOO_LARGE",
             )
 
-    def _check_level(self, command: bytes) -> None:
+    def _check_level(self, command: bytes, is_loaded: bool) -> None:
         """Refuses a command that some member does not know: it would stop that member for good.
 
         The services have checked this already. Only during an upgrade of the cluster can there be
@@ -88,6 +90,10 @@ class Admission:
             return
         kind = command_pb2.Command.FromString(command).WhichOneof("body")
         if kind is not None and COMMANDS[kind].level > level:
+            if not is_loaded:  # the cluster's level may be higher
+                raise UnavailableError(
+                    "the leader is loading its state", retry_after_ms=RETRY_AFTER_MS
+                )
             raise FailedPreconditionError(
                 f"this call needs feature level {COMMANDS[kind].level}, but the cluster is at "
                 f"{level}: upgrade all peers, and remove any GAIA_CONSENSUS_MAX_FEATURE_LEVEL",
