@@ -55,4 +55,36 @@ MUTANTS = (
             "test_an_abandoned_stream_that_arrives_late_does_not_keep_the_responses",
         ),
     ),
+    Mutant(
+        "system",
+        "a leader with a full disk refuses all writes",
+        "gaia_grpc/node/handover.py",
+        "        elif self._is_stuck():\n",
+        "        elif engine.disk.full:\n"
+        "            engine.set_out_of_space(True)\n"
+        "        elif self._is_stuck():\n",
+        (
+            "tests/node/test_disk_handover.py::"
+            "test_leader_with_a_full_disk_hands_over_and_refuses_no_write",
+        ),
+    ),
+    Mutant(
+        "system",
+        "a peer serves calls without its state",
+        "gaia_grpc/services/port/state_gate.py",
+        "        self._is_open = False\n",
+        "        self._is_open = True\n",
+        ("tests/services/test_state_gate.py::test_small_calls_pass_only_once_the_state_is_loaded",),
+    ),
+    Mutant(
+        "system",
+        "equally slow disks pass the leadership around",
+        "gaia_grpc/node/handover.py",
+        "        elif self._only_others_can_store():\n",
+        "        elif engine.disk.stalled:\n",
+        (
+            "tests/node/test_disk_handover.py::"
+            "test_equally_slow_disks_keep_their_leader_and_stop_its_time",
+        ),
+    ),
 )

@@ -4,7 +4,8 @@ The bugs are those of `tests/mutants`, each applied in a private copy of the tre
 find all of them: some need a rare case, and some are harmless because a second check covers them.
 `make mutants` has a test for each. This tool only shows that the simulation finds the usual ones.
 
-With `--system`, the simulation of the whole system gets five minutes for each bug of that class.
+With `--system`, the simulation of the whole system looks for the bugs of that class, or of a file
+with `BUGS = [dict(name=, path=, old=, new=, promise=)]`. A seed must pass without the bug to count.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from pathlib import Path
 
 from tests.mutants.catalogue import Mutant, all_mutants
 from tests.mutants.runner import private_copy
+from tests.sim.system.hunting import Hunter, read_bugs
 
 ONE_MUTANT = """
 import sys
@@ -29,16 +31,17 @@ for seed in range(int(sys.argv[1])):
 """
 
 
-SYSTEM = ("-m", "tests.sim.system", "--exitfirst", "--minutes", "5", "--first")
-
-
-def choose_mutants(only: str, *, is_system: bool) -> list[Mutant]:
+def choose_mutants(only: str, file: Path | None, *, is_system: bool) -> list[Mutant]:
     """Returns all bugs for one simulation, or those that `only` names."""
-    found = [
-        each
-        for each in all_mutants()
-        if (each.bug == "system" if is_system else each.path.startswith("gaia_grpc/raft/"))
-    ]
+    found = (
+        read_bugs(file)
+        if file
+        else [
+            each
+            for each in all_mutants()
+            if (each.bug == "system" if is_system else each.path.startswith("gaia_grpc/raft/"))
+        ]
+    )
     return [each for each in found if not only or each.bug == only or only in each.name]
 
 
@@ -75,14 +78,24 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--only", default="", help="a class of bugs, as B25, or a part of a name")
     parser.add_argument("--limit", type=float, default=1800.0, help="seconds for one mutant")
     parser.add_argument("--system", action="store_true", help="simulate the whole system")
-    parser.add_argument("--first", default="0", help="the first seed of that simulation")
+    parser.add_argument("--first", type=int, default=0, help="the first seed of that simulation")
+    parser.add_argument("--cpu", type=float, default=120, help="its CPU seconds for one bug")
+    parser.add_argument("bugs", type=Path, nargs="?", help="a file with other bugs")
     chosen = parser.parse_args(arguments)
-    mutants = choose_mutants(chosen.only, is_system=chosen.system)
-    program = [*SYSTEM, chosen.first] if chosen.system else ["-c", ONE_MUTANT, str(chosen.seeds)]
+    mutants = choose_mutants(chosen.only, chosen.bugs, is_system=chosen.system)
+    program = ["-c", ONE_MUTANT, str(chosen.seeds)]
     found = 0
     with private_copy() as folder:
+        hunter = Hunter(folder) if chosen.system else None
         for mutant in mutants:
-            outcome = hunt(folder, mutant, program, chosen.limit)
+            try:
+                if hunter:
+                    outcome = hunter.hunt(mutant, chosen.first, chosen.cpu)
+                else:
+                    outcome = hunt(folder, mutant, program, chosen.limit)
+            except ValueError as error:
+                sys.stdout.write(f"error: {mutant.name}: {error}\n")
+                continue
             found += bool(outcome)
             sys.stdout.write(f"{mutant.bug:<6} {mutant.name:<56} {outcome[:200] or 'not found'}\n")
             sys.stdout.flush()

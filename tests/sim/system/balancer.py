@@ -12,6 +12,11 @@ from grpc_health.v1 import health_pb2, health_pb2_grpc
 CHECK_S = 1.0
 FALL = 2
 ATTEMPTS = 3
+PREFACE_BYTES = 24
+HEADERS, SETTINGS, PING = 1, 4, 6
+ACK, END_OF_HEADERS_AND_STREAM = 1, 5
+STATUS_404 = b"\x8d"
+"""An entry of HPACK's static table."""
 
 
 async def is_serving(channel, timeout_s):
@@ -28,6 +33,13 @@ class Balancer:
         self._sessions = {host: [] for host in hosts}
         self._failures = Counter()
         self._ring = cycle(hosts)
+        self._has_route, self._clients = True, []
+
+    def set_route(self, *, exists):
+        """Restarts the proxy, which closes its connections."""
+        self._has_route = exists
+        while self._clients:
+            self._clients.pop().transport.abort()
 
     async def run(self):
         await asyncio.start_server(self._serve, sock=socket.create_server(("", self._port)))
@@ -43,6 +55,10 @@ class Balancer:
             await asyncio.sleep(CHECK_S)
 
     async def _serve(self, reader, writer):
+        self._clients.append(writer)
+        if not self._has_route:
+            await _respond_with_404(reader, writer)
+            return
         for _ in range(ATTEMPTS):
             if all(self._failures[host] >= FALL for host in self._sessions):
                 break
@@ -61,6 +77,26 @@ async def _copy(reader, writer):
         while data := await reader.read(1 << 16):
             writer.write(data)
             await writer.drain()
+    writer.close()
+    with suppress(OSError):
+        await writer.wait_closed()
+
+
+async def _respond_with_404(reader, writer):
+    """Speaks just enough HTTP/2 for that."""
+
+    def send(kind, flags, stream=bytes(4), payload=b""):
+        writer.write(len(payload).to_bytes(3) + bytes((kind, flags)) + stream + payload)
+
+    with suppress(OSError, asyncio.IncompleteReadError):
+        await reader.readexactly(PREFACE_BYTES)
+        send(SETTINGS, 0)
+        while head := await reader.readexactly(9):
+            payload, kind = await reader.readexactly(int.from_bytes(head[:3])), head[3]
+            if kind == HEADERS:
+                send(HEADERS, END_OF_HEADERS_AND_STREAM, head[5:], STATUS_404)
+            elif kind in (SETTINGS, PING) and not head[4] & ACK:
+                send(kind, ACK, payload=payload if kind == PING else b"")
     writer.close()
     with suppress(OSError):
         await writer.wait_closed()

@@ -4,9 +4,10 @@ import asyncio
 import contextvars
 import sys
 import traceback
+from contextlib import nullcontext
 from itertools import count
 
-from tests.sim.system.kernel import KERNEL, Condition, Process, Thread
+from tests.sim.system.kernel import KERNEL, Condition, Lock, Process, Thread
 
 CALLBACK_S = 40e-6
 """The CPU time of one callback, on a machine that is not slow."""
@@ -55,7 +56,7 @@ class Loop(Process, asyncio.AbstractEventLoop):
         super().__init__(machine)
         self.tasks = {}
         """Keeps the tasks of a killed process too: collecting one would run its `finally`."""
-        self._ready = []
+        self._ready, self._executors = [], {}
         self._woken = Condition()
         Thread(self._serve, process=self, loop=self).start()
 
@@ -114,9 +115,13 @@ class Loop(Process, asyncio.AbstractEventLoop):
     def run_in_executor(self, executor, func, *args):
         future = self.create_future()
 
+        # The product's own executors have one thread.
+        lock = self._executors.setdefault(executor, Lock()) if executor else nullcontext()
+
         def work():
             try:
-                settle, value = future.set_result, func(*args)
+                with lock:
+                    settle, value = future.set_result, func(*args)
             except Exception as error:
                 settle, value = future.set_exception, error
             self.call_soon(lambda: future.done() or settle(value))
@@ -127,7 +132,8 @@ class Loop(Process, asyncio.AbstractEventLoop):
     def call_exception_handler(self, context):
         if self.is_alive:
             trace = "".join(traceback.format_exception(context.get("exception")))
-            self.machine.timeline.fail(f"{self.machine.name}: {context['message']}\n{trace}")
+            cause = context.get("exception") or context["message"]
+            self.machine.timeline.fail(f"{self.machine.name}: {cause!r:.300}\n{trace}")
 
     def get_debug(self):
         return False

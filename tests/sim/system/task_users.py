@@ -14,7 +14,7 @@ from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
 from gaia_grpc.client import Retry, Worker
 from tests.chaos.queue_controls import retried
-from tests.sim.system.stubs import Stubs
+from tests.sim.system.users.stubs import Stubs
 from tests.sim.system.world import SCHOOLS, until
 
 PREFIX = "audited."
@@ -109,10 +109,10 @@ class StubTasks:
             await world.think(self._draw, 6)
             world.announce()
             request = task_pb2.EnqueueTaskRequest(task_type=self._type, max_retries=100)
-            with world.progress.of("stub write", self._type):
+            with world.progress.of("stub write", self._type, calls=1):
                 task_id = (await stubs.call(TaskServiceStub, "EnqueueTask", request)).task.task_id
             if task_id not in self._done:
-                world.progress.begin("stub claim", task_id)
+                world.progress.begin("stub claim", task_id, calls=2)
             await until(partial(self._done.__contains__, task_id))
             world.progress.end("stub claim", task_id)
 
@@ -154,7 +154,7 @@ class StubTasks:
         request = task_pb2.CompleteTaskRequest(
             task_id=task.task_id, claim_token=task.claim_token, session_id=task.claimed_by
         )
-        with self._world.progress.of("stub write", task.task_id):
+        with self._world.progress.of("stub write", task.task_id, calls=1):
             await call("CompleteTask", request)
         self._done.add(task.task_id)
 

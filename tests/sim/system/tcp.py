@@ -25,6 +25,7 @@ class Socket(asyncio.Transport):
         """Whether the network keeps back all that this end sends."""
         self.has_hung_up = False
         """Whether the system knows that the other end has closed."""
+        self.was_delayed = False
         self.sent_s = 0.0
         self._number = number
         self._protocol = self._context = None
@@ -45,6 +46,10 @@ class Socket(asyncio.Transport):
         self._protocol.connection_made(self)
         self._read_soon()
         return self._protocol
+
+    @property
+    def is_retransmitting(self):
+        return self._retransmit_s > FIRST_RETRANSMISSION_S and self.other.machine.has_power
 
     def fileno(self):
         return self._number
@@ -95,6 +100,7 @@ class Socket(asyncio.Transport):
 
     def _deliver(self):
         if self._wire and not self.machine.network.has_route(self.machine, self.other.machine):
+            self.was_delayed = True
             KERNEL.after(self._retransmit_s, self._deliver)
             self._retransmit_s = min(2 * self._retransmit_s, MAX_RETRANSMISSION_S)
             return
@@ -104,7 +110,7 @@ class Socket(asyncio.Transport):
             self._schedule()
 
     def release(self):
-        self.is_held = False
+        self.is_held, self.was_delayed = False, True
         self._schedule()
 
     # --- receiving

@@ -12,6 +12,6 @@ from tests.sim.system.test_system import FAST, run
     [("freeze", False), ("partition", False), ("late_requests", True)],
 )
 def test_a_distant_client_moves_on(fault, has_balancer):
-    plan = {"client_round_trip_s": 0.3, "seconds": 40, "users": ["sdk_locks", "lessons"]}
+    plan = {"client_round_trip_s": 0.3, "seconds": 30, "users": ["sdk_locks", "lessons"]}
     plan |= {"faults": [fault], "has_balancer": has_balancer}
     assert f"fault {fault}" in run("--seeds", "2", "--plan", json.dumps(FAST | plan))

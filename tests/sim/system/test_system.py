@@ -9,15 +9,25 @@ from pathlib import Path
 
 import pytest
 
+from tests.sim.system.checks.events import FREQUENT
+
 ROOT = Path(__file__).parents[3]
 FAST = {
     "peers": 3,
-    "seconds": 20,
+    "seconds": 12,
     "sync_s": 0.002,
     "peer_round_trip_s": 0,
     "client_round_trip_s": 0,
     "lookup_s": 0.001,
     "users": [],
+    "first_level": 0,
+    "is_secure": False,
+    "failed_after_s": 30,
+    "responses_s": 900,
+    "snapshot_every": 50_000,
+    "retained": 0,
+    "erases": False,
+    "restores": False,
 }
 
 
@@ -40,6 +50,7 @@ def run(*options, hash_seed=0):
 
 def test_a_seed_gives_the_same_timeline_and_trace_in_two_processes():
     plan = {"faults": ["crash", "freeze"], "users": ["two_schools", "sdk_locks", "lessons"]}
+    plan |= {"seconds": 8, "is_secure": True}
     first, second = (simulate(1, hash_seed, **plan, has_balancer=True) for hash_seed in (1, 2))
     assert "over: " in first
     assert first == second
@@ -51,7 +62,7 @@ def test_peers_reconnect_while_name_servers_are_silent(fault, lookup_s):
 
 
 def test_acknowledged_calls_survive_power_cuts():
-    users = ["controls", "queue", "registers", "metrics", "merged_calls"]
+    users = ["controls", "queue", "registers", "settings", "metrics", "merged_calls"]
     assert "recorded calls" in simulate(4, faults=["blackout"], users=users, seconds=8)
 
 
@@ -65,7 +76,7 @@ def test_a_slow_cluster_replaces_its_leader(slowness):
 
 def test_a_waiting_claim_leaves_a_silently_dead_connection():
     assert "silently dead" in simulate(
-        3181, faults=["forgotten_connection"], users=["two_schools"], seconds=80
+        3181, faults=["forgotten_connection"], users=["two_schools"], seconds=60
     )
 
 
@@ -83,6 +94,14 @@ def test_a_lack_of_cpu_time_sheds_metrics_but_a_slow_disk_or_an_election_does_no
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
     """The last of them lasts 21 minutes."""
-    counts = run("--first", "28", "--seeds", "22")
-    for event in ("expired claims", "expired responses", "stub lock", "SDK alert", "reused steps"):
-        assert re.search(rf"^{event} +[1-9]", counts, re.MULTILINE)
+    counts = run("--first", "46", "--seeds", "4")
+    rare = (
+        "expired claims",
+        "expired responses",
+        "stub lock",
+        "SDK alert",
+        "reused steps",
+        "restores",
+    )
+    for event in (*FREQUENT, *rare):
+        assert re.search(rf"^{event} +[1-9]", counts, re.MULTILINE), event

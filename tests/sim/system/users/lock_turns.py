@@ -7,7 +7,7 @@ from gaia.lock.v1 import lock_pb2
 from gaia.lock.v1.lock_pb2_grpc import LockServiceStub
 
 from tests.chaos.queue_controls import retried
-from tests.sim.system.stubs import Stubs
+from tests.sim.system.users.stubs import Stubs
 
 LEASE_S = 3600
 """No lease expires, so a lock that its holder does not know stays, and a release never fails."""
@@ -35,10 +35,10 @@ class LockUsers:
             await world.think(self._draw, 6)
             self._holder = None
             world.announce()
-            with world.progress.of(f"{self.who} write", owner):
+            with world.progress.of(f"{self.who} write", owner, calls=1):
                 await release(lock)
             if self._token == lock.fencing_token:
-                world.progress.begin(*wait)
+                world.progress.begin(*wait, calls=2)
         world.progress.end(*wait)
 
 

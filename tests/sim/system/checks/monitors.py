@@ -1,4 +1,4 @@
-"""Checks during a run, and those of `tests/chaos` at its end."""
+"""Checks that run beside the users: of grants, health, streams and catching up."""
 
 import asyncio
 from contextlib import suppress
@@ -8,21 +8,23 @@ from gaia.command.v1 import query_pb2
 from gaia.lock.v1 import lock_pb2
 from gaia.lock.v1.lock_pb2_grpc import LockServiceStub
 from gaia.task.v1 import task_pb2
+from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services.ingress import read
-from tests.chaos import end_checks, queue_checks
+from gaia_grpc.services.port.quorum import Quorum
 from tests.chaos.caller import OPTIONS
-from tests.chaos.final_state import read_peers
-from tests.chaos.witness import check_real_time
 from tests.sim.system.balancer import is_serving
+from tests.sim.system.hooks import before
+from tests.sim.system.kernel import KERNEL
 from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import until
 
 UNKNOWN = "holder learns of its claim or lock"
 HEALTHY = "healthy peer serves a write"
 PROBE = "probe"
+CUT_OFF_S = 2.5
 
 
 async def check_holdings(world):
@@ -30,7 +32,7 @@ async def check_holdings(world):
     tasks = query_pb2.Query(list_tasks={"state": task_pb2.TASK_STATE_CLAIMED, "page_size": 1000})
     locks = query_pb2.Query(list_locks={})
     while True:
-        await asyncio.sleep(1)
+        await asyncio.sleep(world.plan.pace)
         if (leader := world.leader()) is None:
             continue
         with suppress(UnavailableError):
@@ -42,7 +44,7 @@ async def check_holdings(world):
             } | {
                 (lock.name, lock.fencing_token)
                 for lock in (await read(log, locks, ReadConsistency.LOCAL, 1)).list_locks.locks
-                if lock.name != PROBE
+                if lock.name in ("SDK", "stub")
             }
             for each in [*sorted(held), *world.progress.subjects(UNKNOWN)]:
                 if each in held and each not in world.known:
@@ -66,10 +68,9 @@ async def check_health(world, peer):
                 continue
         world.progress.end(HEALTHY, peer.name)
         await world.think(draw, 8)
-    world.progress.end(HEALTHY, peer.name)
 
 
-def _applied(peer):
+def applied(peer):
     status = peer.status()
     return status.applied_index if status else 0
 
@@ -77,39 +78,52 @@ def _applied(peer):
 async def check_catching_up(world, peer):
     """A peer without a fault applies what the others have applied."""
     while True:
-        await asyncio.sleep(2)
+        await asyncio.sleep(2 * world.plan.pace)
         await until(peer.status, 1)
-        index = max(map(_applied, world.peers))
+        index = max(map(applied, world.peers))
         with world.progress.of("peer catches up", peer.name, peer.name):
-            await until(lambda index=index: _applied(peer) >= index, 0.5)
+            await until(lambda index=index: applied(peer) >= index, 0.5)
 
 
-async def check_end(world, initial_setting):
-    index = max(map(_applied, world.peers))
-    await until(lambda: min(map(_applied, world.peers)) >= index)
-    index = min(map(_applied, world.peers))
-    hashes = {peer.name: peer.status(index).state_hash.hex() for peer in world.peers}
-    world.expect(len(set(hashes.values())) == 1, f"the states differ at {index}: {hashes}")
-    history = world.history
-    # Equal hashes show equal states, so one peer is enough.
-    final = await read_peers({world.peers[0].name: world.peers[0].address})
-    [tasks], [events] = final.tasks.values(), final.events.values()
-    newest = events[-1][0] if events else 0
-    for listener in world.listeners:
-        await listener.catch_up(newest)
-        listener.received.events = [each for each in listener.received.events if each[0] <= newest]
-    received = [listener.received for listener in world.listeners]
-    recorded = [task for task in tasks if task.task_type.startswith(("job", "register", "sdk"))]
-    for check in (
-        check_real_time(history),
-        end_checks.check_linearizable(history, initial_setting),
-        end_checks.check_settings(history),
-        end_checks.check_streams(received, final.events, final.operational),
-        end_checks.check_metrics(history.of("publish_metrics"), final.students),
-        queue_checks.check_durable(history, final.tasks),
-        queue_checks.check_once(history, recorded),
-        queue_checks.check_intervals(tasks),
-        queue_checks.check_tokens(history),
-    ):
-        world.expect(check.passed, f"{check.name}: {check.violations[:3]}")
-    world.timeline.counts["recorded calls"] += len(history)
+async def check_cut_off(world, peer):
+    """A follower that does not serve must end its streams, or they would look current."""
+    peer.served_s = KERNEL.now
+    request = task_pb2.WatchTasksRequest(task_type=PROBE, interval_ms=1_000 * world.plan.pace)
+    while True:
+        async with grpc.aio.insecure_channel(peer.address, OPTIONS) as channel:
+            with suppress(grpc.aio.AioRpcError):
+                async for _ in TaskServiceStub(channel).WatchTasks(request):
+                    is_stale = KERNEL.now - peer.served_s > CUT_OFF_S + world.plan.call_s
+                    is_new = not any(each.was_delayed for each in _sockets_of(channel))
+                    world.expect(not (is_stale and is_new), f"{peer.name} keeps a stream open")
+        await asyncio.sleep(1)
+
+
+def _sockets_of(channel):
+    return [each.transport.other for each in channel.connections]
+
+
+async def note_serving(world):
+    def note(peer, _, own):
+        if own.writable or own.leader_id == peer.name:
+            peer.served_s = KERNEL.now
+
+    before(Quorum, "note", note)  # at each change, and once a second
+    while True:
+        for peer in world.peers:
+            if peer.process.is_frozen or not peer.server.ready.is_set():
+                peer.served_s = KERNEL.now
+        await asyncio.sleep(0.5)
+
+
+async def monitor(world):
+    checks = [check_holdings(world), note_serving(world)]
+    for check in (check_health, check_catching_up, check_cut_off):
+        checks += [check(world, peer) for peer in world.peers]
+    tasks = [KERNEL.process.machine.start(each) for each in checks]
+    await until(lambda: world.is_stopping, 0.5)
+    for task in tasks:
+        task.cancel()
+    for kind in (UNKNOWN, HEALTHY):
+        for subject in world.progress.subjects(kind):
+            world.progress.end(kind, subject)

@@ -33,6 +33,8 @@ class Stubs:
             timeout_s = self._draw.uniform(0.5, 3) + 6 * self._world.plan.step_s
             if (await asyncio.wait([attempt], timeout=timeout_s))[0]:
                 error = attempt.exception()
+                if error is None:
+                    self._world.witness.check_acknowledged(attempt.result())
                 if error is None or judge(error)[0] is Outcome.REFUSED:
                     return attempt.result()
                 await asyncio.sleep(0.2)

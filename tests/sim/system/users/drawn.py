@@ -1,6 +1,7 @@
 """The users that a seed may draw, including those of `tests/chaos`."""
 
 import asyncio
+import random
 from functools import partial
 from itertools import count
 
@@ -13,13 +14,17 @@ from tests.chaos.streams import Listener, Source
 from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegisters
 from tests.sim.system.flow_users import Flows
 from tests.sim.system.kernel import KERNEL
-from tests.sim.system.lock_users import SdkLocks, StubLocks
 from tests.sim.system.task_users import StubTasks, two_schools
-from tests.sim.system.timer_users import timers
+from tests.sim.system.users import access, backups, classes, locks, metrics, tasks, workers  # noqa: F401 - they add their scenarios
+from tests.sim.system.users.lock_turns import SdkLocks, StubLocks
+from tests.sim.system.users.notes import Notes
+from tests.sim.system.users.overload import timers
+from tests.sim.system.users.scenario import add_scenarios
+from tests.sim.system.users.subscribers import Subscribers
 from tests.sim.system.world import SCHOOLS, until
 
-BUSY_S = 30
-"""The users of `tests/chaos` make many calls, so they work only in the last part of a run."""
+BUSY_S = 5
+"""The users of `tests/chaos` make many calls, so they work only for a part of a run."""
 
 
 def lessons(world):
@@ -59,7 +64,7 @@ async def _next_student(alerts):
 
 
 async def _run_busy(world, start):
-    await asyncio.sleep(max(world.plan.seconds - BUSY_S, 0))
+    await asyncio.sleep(max(world.plan.seconds - random.uniform(0, 20), 0))
     stopping, until_s = asyncio.Event(), KERNEL.now + BUSY_S
     async with asyncio.TaskGroup() as group:
         for coroutine in start(stopping):
@@ -109,11 +114,15 @@ USERS = {
     "stub_locks": (0.6, StubLocks),
     "lessons": (0.3, lessons),
     "controls": (0.15, controls),
-    "queue": (0.15, _recorded("queue", Producer, Consumer, Consumer)),
-    "registers": (0.1, _recorded("register", TaskRegisters, SettingClients, SettingClients)),
-    "metrics": (0.15, _recorded("metrics", Source, Listener)),
+    "queue": (1, _recorded("queue", Producer, Consumer, Consumer)),
+    "registers": (1, _recorded("register", TaskRegisters)),
+    "settings": (1, _recorded("setting", SettingClients, SettingClients)),
+    "metrics": (1, _recorded("metrics", Source, Listener)),
     "merged_calls": (0.1, _recorded("merged", SdkCallers)),
-    "flows": (0.2, Flows),
+    "flows": (0.25, Flows),
     "timers": (0, timers),
+    "scenarios": (1, add_scenarios),
+    "notes": (1, Notes),
+    "subscribers": (1, Subscribers),
 }
 """The chance of each, and the function that adds it to a world."""

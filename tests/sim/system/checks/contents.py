@@ -1,0 +1,140 @@
+"""Turns a state machine's objects into plain values, without the code for snapshots.
+
+A new attribute is compared unless it is listed here. So one that snapshots forget is found.
+"""
+
+from array import array
+from collections import deque
+from enum import Enum
+from functools import cache
+
+from google.protobuf.message import Message
+
+from gaia_grpc.state.base.timers import Timers
+
+PLAIN = frozenset({int, str, bytes, float, bool, type(None)})
+NO_STATE = frozenset(
+    {
+        # The snapshot that is being taken or loaded.
+        *("StateMachine.parts", "StateMachine._encoder", "Frozen", "FrozenInOrder", "Section"),
+        *("Copies", "snapshot", "_loading", "Series._is_shared", "Series.frozen_count"),
+        *("AlertLog._frozen_next", "AlertLog._frozen_through", "AlertLog.frozen_oldest"),
+        "AlertLog._kept",
+        # The entry that is being applied.
+        *("Context.owner", "Context.principal", "Context.sight", "Context.school_id"),
+        *("Context.index", "Context._touched", "Work"),
+        *("Histories._budget", "TaskDependencies._spent", "TaskDependencies._spent_index"),
+        # The last changes that this process has applied.
+        *("ChainHash._kept", "StateMachine.renewal", "ChangeLog", "RecentChanges"),
+        "AnswerStore._position",
+        # Caches.
+        *("MemoryBounds._settings", "MemoryBounds._watched", "LessonStore._unpacked"),
+        *("TimelineHistory._open_until_ms", "TimelineHistory.closed_ms", "Series._ones"),
+        *("_cached", "_cached_from_ms", "_cached_span_ms", "_cached_until_ms"),
+        *("StudentWindow._named", "StudentWindow.encoded", "Series.rolling", "Timelines._gaps"),
+        # Heaps with stale items. Their numbers of live items are compared.
+        *("LazyHeap._keys", "LazyHeap._moved", "LazyHeap._seen"),
+        # It drops evicted events later. The results of queries are compared.
+        *("AlertLog._gone", "AlertLog._index"),
+    }
+)
+"""Classes and attributes that may differ after a snapshot is loaded."""
+
+
+def _without_zeros(counts):
+    return {key: number for key, number in counts.items() if number}
+
+
+NORMAL_FORMS = {
+    "AnswerStore._counts": _without_zeros,
+    "Question.counts": _without_zeros,
+    "Sources._due": lambda heap: {key for _, key in heap},
+    "Timeline._due": bool,
+    "TimelineHistory._ends": set,
+    "FinishedTasks._heap": sorted,
+    "RequestTable._scopes": lambda own: {
+        at: own._kept[number] for at, number in own._numbers.items()
+    },
+    "TaskTexts._keys": lambda keys: {
+        task_id: {own} if isinstance(own, str) else set(own) for task_id, own in keys.items()
+    },
+    "Book.lessons": lambda lessons: [each.packed_copy() for each in lessons],
+    "Waiter.session": lambda session: session.session_id,
+}
+"""For attributes that can hold the same content in several ways."""
+
+
+@cache
+def _slots(kind):
+    return [name for base in kind.__mro__ for name in getattr(base, "__slots__", ())]
+
+
+@cache
+def _label(kind, name):
+    label = f"{kind.__name__}.{name}"
+    return None if NO_STATE & {label, name, kind.__name__} else label
+
+
+def contents_of(machine):
+    seen, kept = {}, []
+
+    scopes = {str(number): each for each, number in machine._requests._scopes._numbers.items()}
+
+    def convert_key(key):
+        if type(key) is str and ":" in key:  # each process numbers the scopes of requests itself
+            number, _, request_id = key.partition(":")
+            return (scopes.get(number), request_id) if number.isdigit() else key
+        return tuple(map(convert_key, key)) if isinstance(key, tuple) else getattr(key, "name", key)
+
+    def convert(value):
+        kind = type(value)
+        if kind is str:
+            return convert_key(value)
+        if kind in PLAIN or isinstance(value, Enum):
+            return value
+        if isinstance(value, dict):
+            return {convert_key(key): convert(each) for key, each in value.items()}
+        if kind is tuple and len(value) == 4 and type(value[1]) is str and value[1] in timer_kinds:
+            return value[1:3]  # the handle of a timer, whose time is in `Timers.live`
+        if isinstance(value, list | tuple | deque | array | bytearray):
+            return [each if type(each) is int else convert(each) for each in value]
+        if isinstance(value, set | frozenset):
+            return set(map(convert_key, value))
+        if isinstance(value, Message):
+            return value.SerializeToString(deterministic=True)
+        if kind is Timers:
+            return {timer[1:]: timer[0] for timer in value.live()}
+        if callable(value):
+            return None
+        if id(value) not in seen:
+            kept.append(value)  # or a later object could get its id
+            own = seen[id(value)] = {}
+            for name in (*_slots(kind), *getattr(value, "__dict__", ())):
+                if label := _label(kind, name):
+                    part, form = getattr(value, name, None), NORMAL_FORMS.get(label)
+                    if label == "AlertLog._events":
+                        part = part[value._gone :]
+                    own[label] = convert(form(part) if form else part)
+        return seen[id(value)]
+
+    timer_kinds = machine._context.timers._handlers
+    return convert(machine)
+
+
+def differences(expected, found):
+    """Yields the path and both values of each difference."""
+    pending, seen = deque([((), expected, found)]), set()
+    while pending:
+        path, one, other = pending.popleft()
+        if type(one) is type(other) is dict:
+            if (id(one), id(other)) in seen:
+                continue
+            seen.add((id(one), id(other)))
+            pairs = [(key, one.get(key, ...), other.get(key, ...)) for key in one | other]
+        elif type(one) is type(other) is list and len(one) == len(other):
+            pairs = zip(range(len(one)), one, other, strict=True)
+        else:
+            if one != other:
+                yield path, one, other
+            continue
+        pending += [((*path, key), a, b) for key, a, b in pairs if type(a) not in PLAIN or a != b]

@@ -1,0 +1,50 @@
+"""The simulation's own checks notice what they are for."""
+
+from collections import Counter
+
+import pytest
+
+from gaia_grpc.state.offline import OfflineState
+from tests.sim.system.checks.contents import contents_of, differences
+from tests.sim.system.checks.events import MANY_SEEDS, missing_events
+from tests.sim.system.hunting import Hunter, read_bugs
+from tests.state.harness import command
+from tests.state.snapshot_checks import restored, whole
+
+SIMULATION = """
+import sys
+from product import FAILING
+first = int(sys.argv[2])
+seeds = [first] if "--seeds" in sys.argv else range(first, 9)
+print("seeds passed")
+for seed in sorted(set(seeds) & FAILING):
+    print(f"  make sim SEED={seed}  # a lost write")
+"""
+
+
+def test_a_lost_timer_is_a_difference_although_the_snapshots_are_equal():
+    state = OfflineState()
+    state.apply(command(acquire_lock={"name": "grades", "holder": "ana", "lease_ms": 1000}))
+    twin = restored(whole(state.machine))
+    assert not list(differences(contents_of(state.machine), contents_of(twin)))
+    twin._context.timers._heap.clear()
+    assert whole(twin) == whole(state.machine)
+    assert list(differences(contents_of(state.machine), contents_of(twin)))
+
+
+def test_many_seeds_must_have_had_each_kind_of_event():
+    missing = missing_events(Counter({"fault crash": 1}), MANY_SEEDS)
+    assert "fault full_disk" in missing
+    assert "fault crash" not in missing
+    assert missing_events(Counter(), 1) == []
+
+
+@pytest.mark.parametrize(("failing", "outcome"), [("{2, 5}", "seed 5"), ("{2, 99}", "")])
+def test_a_seed_that_also_fails_without_a_bug_does_not_find_it(tmp_path, failing, outcome):
+    (tmp_path / "tests/sim").mkdir(parents=True)
+    (tmp_path / "tests/sim/system.py").write_text(SIMULATION)
+    (tmp_path / "product.py").write_text("FAILING = {2}")
+    bug = {"name": "a", "path": "product.py", "old": "{2}", "new": failing, "promise": "b"}
+    (tmp_path / "bugs.py").write_text(f"BUGS = [{bug}]")
+    [mutant] = read_bugs(tmp_path / "bugs.py")
+    assert Hunter(tmp_path, tmp_path / "cache").hunt(mutant, 0, 600).partition(",")[0] == outcome

@@ -1,0 +1,70 @@
+"""Backups during faults, and a restore at the end of a run."""
+
+import shutil
+from contextlib import suppress
+
+import grpc
+
+from gaia_grpc import errors, recovery
+from tests.sim.system.faults.operations import add_empty_peer
+from tests.sim.system.users.raw import TRANSIENT, RawClient
+from tests.sim.system.users.scenario import User, has, listed, refused, scenario
+from tests.sim.system.world import until
+
+
+async def _download(user, peer):
+    """Returns the file of a backup with all that the peer has applied."""
+    timeout_s, path = user.world.plan.max_wait_s, user.world.folder / f"{user.name}.backup"
+    status = await user.raw.attempt(peer, "GetStatus", timeout_s)
+    taken = await user.raw.attempt(peer, "TakeSnapshot", timeout_s)
+    first, *rest = await listed(user.raw.start(peer, "DownloadSnapshot", timeout_s))
+    head, content = first.file, [each.data for each in rest]
+    found = recovery.save_backup(path, head.index, head.term, head.sha256, content)
+    has(found, state_hash=head.state_hash, size_bytes=head.size_bytes)
+    assert found.index >= taken.index, "a backup is older than its snapshot"
+    assert taken.index >= status.applied_index or not user.is_quiet, "a snapshot is too old"
+    return path
+
+
+@scenario
+async def backup(user):
+    with suppress(grpc.aio.AioRpcError, *TRANSIENT):
+        await _download(user, user.draw.choice(user.world.peers))
+        user.count("backups")
+
+
+async def restore(world):
+    """Follows "Restore" of the manual after all machines are lost."""
+    draw = world.random("restore")
+    raw, (first, *others) = RawClient(world, draw), world.peers
+    async with world.connect(draw, timeout=300) as client:
+        kept = (await client.tasks.enqueue("restored", b"kept")).task
+        await raw.attempt(first, "GetTask", 30, task_id=kept.task_id)
+        path = await _download(User(world, "restore", client, raw), first)
+        lost = (await client.tasks.enqueue("restored", b"lost")).task
+        old_lock = (await client.locks.acquire("restored", owner="a")).lock
+        old_id = (await client.cluster.status()).cluster_id
+        world.timeline.note_fault("all machines are lost, and a backup is restored")
+        for peer in world.peers:
+            peer.kill()
+        world.witness.forget()
+        await until(first.start(_restore_directory(first, path)).done)
+        first.joins = True
+        first.boot()
+        for peer in others:
+            await add_empty_peer(world, draw, [first], peer)
+        has((await raw.call("GetTask", task_id=kept.task_id)).task, payload=b"kept")
+        assert (await client.tasks.enqueue("restored")).task.task_id != lost.task_id
+        await refused(errors.NotFoundError, client.tasks.result(lost))
+        lock = has(await client.locks.acquire("restored", owner="b"), acquired=True).lock
+        assert lock.fencing_token > old_lock.fencing_token, "a restore reuses a token"
+        listener = client.alerts.listen(after_sequence=1, cluster_id=old_id)
+        await refused(errors.FailedPreconditionError, listener.next(5))
+    world.timeline.counts["restores"] += 1
+
+
+async def _restore_directory(peer, path):
+    peer.disk.replace()
+    recovery.restore_directory(path, peer.disk.folder, peer.name, peer.peer_address)
+    shutil.rmtree(peer.disk.folder / "tls", ignore_errors=True)
+    peer.disk.crash(loses_unsynced=True)

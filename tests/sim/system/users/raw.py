@@ -1,0 +1,72 @@
+"""Calls any RPC by its name at a chosen peer, without the SDK."""
+
+import asyncio
+from contextlib import suppress
+
+import grpc
+from google.protobuf import descriptor_pool
+from google.protobuf.message_factory import GetMessageClass
+
+from gaia_grpc import errors
+from gaia_grpc.client.rpc_errors import leader_hint, to_gaia_error
+from gaia_grpc.services.registry import SERVICES
+from tests.chaos.waiting_clients import METADATA, OPTIONS
+from tests.sim.system.kernel import KERNEL
+from tests.sim.system.security import OPERATOR_TOKEN, open_channel
+
+RPCS = {
+    method.name: method
+    for service in SERVICES
+    for method in descriptor_pool.Default().FindServiceByName(service).methods
+}
+TRANSIENT = (
+    *(errors.UnavailableError, errors.OutcomeUnknownError),
+    *(errors.OverloadedError, errors.ResourceExhaustedError),
+)
+
+
+class RawClient:
+    def __init__(self, world, draw, token=OPERATOR_TOKEN):
+        self._world, self._draw = world, draw
+        self._channels = {peer: open_channel(peer.address, OPTIONS, token) for peer in world.peers}
+
+    def start(self, peer, rpc, timeout_s=None, metadata=(), /, **fields):
+        method, channel = RPCS[rpc], self._channels[peer]
+        request, response = map(GetMessageClass, (method.input_type, method.output_type))
+        make = channel.stream_stream if method.client_streaming else channel.unary_unary
+        path = f"/{method.containing_service.full_name}/{rpc}"
+        call = make(path, request.SerializeToString, response.FromString)
+        message = None if method.client_streaming else request(**fields)
+        return call(message, timeout=timeout_s, metadata=metadata)
+
+    async def attempt(self, peer, rpc, timeout_s, metadata=(), /, **fields):
+        """Raises the SDK's errors."""
+        began_s, world = KERNEL.now, self._world
+        try:
+            response = await (call := self.start(peer, rpc, timeout_s, metadata, **fields))
+        except grpc.aio.AioRpcError as status:
+            error = to_gaia_error(status)
+            had_time = began_s >= world.progress.quiet_since_s and timeout_s > world.plan.call_s
+            if had_time and isinstance(error, TRANSIENT):
+                world.timeline.fail(f"{rpc} at {peer.name} fails without a fault: {error}")
+            raise error from None
+        if began_s >= world.progress.quiet_since_s:
+            hint = leader_hint(await call.trailing_metadata())
+            world.expect(hint == world.leader().address, f"{peer.name} names the leader {hint!r}")
+        world.witness.check_acknowledged(response)
+        return response
+
+    async def call(self, rpc, /, **fields):
+        """Tries the peers in a random order, so it often reaches one that lags."""
+        world, peers = self._world, self._draw.sample(self._world.peers, len(self._channels))
+        timeout_s = 0.5 + world.plan.call_s
+        with world.progress.of("stub call", f"{rpc} {self._draw.getrandbits(32)}", calls=1):
+            while True:
+                for peer in peers:
+                    with suppress(*TRANSIENT):
+                        return await self.attempt(peer, rpc, timeout_s, METADATA, **fields)
+                await asyncio.sleep(0.5)
+
+    async def aclose(self):
+        for channel in self._channels.values():
+            await channel.close()
