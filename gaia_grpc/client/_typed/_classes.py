@@ -1,0 +1,42 @@
+"""Names classes, and finds them among those that the program has loaded. Nothing is imported."""
+
+from __future__ import annotations
+
+import sys
+from typing import Any, TypeVar
+
+T = TypeVar("T")
+
+
+def class_name(kind: type) -> str:
+    return f"{kind.__module__}:{kind.__qualname__}"
+
+
+def without_parameters(kind: type[T]) -> type[T]:
+    """Returns `Page` for the model `Page[Essay]`, which another process may not have created."""
+    return getattr(kind, "__pydantic_generic_metadata__", {}).get("origin") or kind
+
+
+def loaded_classes(name: str, base: type[T]) -> list[type[T]]:
+    """Returns the subclasses of `base` with this name, the newest first.
+
+    There are several if a function defines the class, and has run more than once.
+    """
+    module, _, qualified_name = name.partition(":")
+    # `getattr` could make a lazy module import something.
+    found: Any = getattr(sys.modules.get(module), "__dict__", {}).get(qualified_name)
+    if issubclass(type(found), type) and issubclass(found, base):
+        return [found]
+    named = [each for each in reversed(_subclasses(base)) if each.__qualname__ == qualified_name]
+    if in_module := [each for each in named if each.__module__ == module]:
+        return in_module
+    # One worker may run a file as a script, while another imports it.
+    in_script = [each for each in named if "__main__" in (module, each.__module__)]
+    return in_script if len(in_script) == 1 else []
+
+
+def _subclasses(base: type[T]) -> list[type[T]]:
+    found = [base]
+    for each in found:
+        found.extend(type.__subclasses__(each))
+    return list(dict.fromkeys(found))

@@ -1,0 +1,118 @@
+"""Stores the value of a step.
+
+`value` is its JSON, and all that release 0.7.0 reads. If the return annotation alone does not
+restore the value, `models` has the layout of its pydantic models. With `needs_models`, more than
+the difference between set and unset fields depends on them.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from functools import cached_property
+from typing import Any
+
+from pydantic import BaseModel, ValidationError
+
+from gaia_grpc.client._typed._annotations import classes_in
+from gaia_grpc.client._typed._changes import Changes
+from gaia_grpc.client._typed._codec import ordered_json, report, return_codec, undecodable
+from gaia_grpc.client._typed._models import SDK_METADATA, Models
+from gaia_grpc.errors import InvalidArgumentError, UndecodableError
+
+
+class StepCodec:
+    """Serves one call of a step. Both methods raise `InvalidArgumentError`."""
+
+    def __init__(self, function: Callable[..., Any], arguments: Iterable[Any] = ()) -> None:
+        """The `arguments` may have the class of the value, as in `extract(Mark)`."""
+        self._codec = return_codec(function)
+        self._hint = self._codec.hint if self._codec else Any
+        self._name = getattr(function, "__qualname__", type(function).__name__)
+        self._arguments = arguments
+
+    @cached_property
+    def _models(self) -> Models:
+        return Models([*classes_in(self._hint), *self._arguments])
+
+    def store(self, value: Any) -> dict[str, Any]:
+        """Returns the keys for the step's line."""
+        try:
+            entry = {"value": self._codec.dump(value) if self._codec else _plain_json(value)}
+            changes = self._changes(value, entry)
+        except InvalidArgumentError:
+            if not (entry := self._with_models(value, are_needed=True)):
+                raise
+            changes = self._changes(value, entry)
+        else:
+            if changes.losses or changes.has_unset_fields or hasattr(value, SDK_METADATA[0]):
+                entry, changes = self._improve(value, entry, changes)
+        report(changes, f"the result of {self._name}")
+        return entry
+
+    def _improve(
+        self, value: Any, entry: dict[str, Any], changes: Changes
+    ) -> tuple[dict[str, Any], Changes]:
+        """Adds the models, unless more is lost with them, as with some custom serializers."""
+        with suppress(InvalidArgumentError):
+            if other := self._with_models(value, are_needed=False):
+                remaining = self._changes(value, other)
+                if changes.has_other_model:
+                    return {**other, "needs_models": True}, remaining
+                if remaining.losses <= changes.losses:
+                    return other, remaining
+        return entry, changes
+
+    def _with_models(self, value: Any, *, are_needed: bool) -> dict[str, Any]:
+        """Returns an entry with `models`, or an empty one if the value has none."""
+        try:
+            if self._codec:
+                plain = self._codec.dump(value, checks_types=False)
+            else:
+                plain = _plain_json(value, default=_skip_model)
+            plain, layout = self._models.describe(value, plain)
+        except (ValueError, TypeError, RecursionError):
+            return {}
+        return {"value": plain, "models": layout, "needs_models": are_needed} if layout else {}
+
+    def _changes(self, value: Any, entry: dict[str, Any]) -> Changes:
+        try:
+            return Changes(value, self.load(entry), self._hint)
+        except InvalidArgumentError:
+            raise
+        except Exception as error:  # a validator may raise anything
+            raise UndecodableError(f"reading the value raises {type(error).__name__}") from error
+
+    def load(self, entry: dict[str, Any]) -> Any:
+        """Returns a new copy of the stored value."""
+        data = ordered_json(entry["value"])
+        if "models" in entry:
+            try:
+                value = self._restore(data, entry["models"])
+            except UndecodableError:
+                if entry.get("needs_models") or not self._codec:
+                    raise
+            else:
+                with suppress(UndecodableError):  # then the annotation has changed, and it wins
+                    return self._codec.validate(value) if self._codec else value
+        return self._codec.decode(data) if self._codec else json.loads(data)
+
+    def _restore(self, data: bytes, layout: dict[str, Any]) -> Any:
+        try:
+            return self._models.restore(json.loads(data), layout)
+        except ValidationError as error:
+            raise undecodable(error.title, error.errors()) from None
+
+
+step_codec = StepCodec
+
+
+def _plain_json(value: Any, default: Callable[[Any], None] | None = None) -> Any:
+    """Without an annotation only plain JSON is safe: an object would come back as a dict."""
+    return json.loads(ordered_json(value, default))
+
+
+def _skip_model(value: Any) -> None:
+    if not isinstance(value, BaseModel):
+        raise TypeError(f"{type(value).__name__} is neither JSON nor a pydantic model")
