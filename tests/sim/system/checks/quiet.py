@@ -9,6 +9,7 @@ from tests.sim.system.world import until
 
 SETTLE_S = 2
 """Longer than the pause before a client or a peer reconnects."""
+SHORTEST_DEADLINE_S = 2.5
 RECOVERY_S = 60
 """A follower that was slow repeatedly must keep up for so long, before it serves again."""
 
@@ -56,6 +57,8 @@ async def quiet_period(world):
     timeline, progress = world.timeline, world.progress
     if world.plan.disks_may_stall:
         timeline.harmless |= {"disk_stalled", "disk_works_again"}
+    if world.plan.call_s > SHORTEST_DEADLINE_S:
+        timeline.harmless.add("call failed")  # users still notice errors within the limit
     await settle(world)
     first, watching = _leadership(world), asyncio.create_task(watch())
     timeline.note_fault("a quiet period begins")

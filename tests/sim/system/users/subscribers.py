@@ -5,7 +5,12 @@ import asyncio
 from gaia.command.v1 import query_pb2
 from gaia.task.v1 import task_pb2
 
+from tests.sim.system.kernel import KERNEL
 from tests.sim.system.users.scenario import listed, same
+from tests.sim.system.world import until
+
+RECENT_MS = 240_000
+"""Less than the length of a window."""
 
 
 class Subscribers:
@@ -19,6 +24,7 @@ class Subscribers:
         async with world.connect(draw, timeout=300) as client:
             await asyncio.gather(
                 *(self._listen(client, address) for address in world.addresses[:3]),
+                self._show_class(client),
                 self._mirror(client.tasks, "task", ("state", "claim_token"), state=state),
                 self._mirror(client.sessions, "session", ("health", "incarnation")),
             )
@@ -35,6 +41,33 @@ class Subscribers:
                     sequences.append((await listener.next()).sequence)
         same(sequences[: len(expected)], expected)
         world.timeline.counts["alert events in order"] += len(expected)
+
+    async def _show_class(self, client):
+        """Each student sends once, so a board that misses a change never shows that student."""
+        world, sent = self._world, {}
+        boards = {address: set() for address in world.addresses[:3]}
+
+        async def show(address):
+            async for message in client.metrics.watch_classroom("hall", address=address):
+                if message.resync:
+                    boards[address].clear()
+                boards[address].update(each.student_id for each in message.aggregates)
+
+        watches = [KERNEL.process.machine.start(show(address)) for address in boards]
+        while not world.is_stopping:
+            student_id = f"guest-{len(sent)}"
+            sent[student_id] = world.wall_ms()
+            app = client.metrics.buffer(
+                student_id=student_id, app_name="chess", classroom_id="hall"
+            )
+            app.record("move")
+            await app.close(timeout=300)
+            await world.think(self._draw, 2 * world.plan.pace)
+        recent = {each for each, at_ms in sent.items() if world.wall_ms() - at_ms < RECENT_MS}
+        with world.progress.of("boards show every student", "hall"):
+            await until(lambda: all(recent <= shown for shown in boards.values()))
+        for each in watches:
+            each.cancel()
 
     def _stored_sequences(self):
         machine = self._world.peers[0].engine.applier.machine
