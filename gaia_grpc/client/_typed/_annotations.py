@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import inspect
-from functools import partial
+from dataclasses import is_dataclass
+from functools import lru_cache, partial
 from itertools import permutations
 from types import SimpleNamespace, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
 
-from pydantic import BaseModel
+from pydantic import BaseModel, ImportString
 
 from gaia_grpc.client._typed._classes import without_parameters
 
@@ -27,9 +28,9 @@ def annotation_of(function: Any, name: str) -> Any:
 
 def field_annotations(kind: type) -> dict[str, Any]:
     if issubclass(kind, BaseModel):
-        return {name: field.annotation for name, field in kind.model_fields.items()}
+        return {name: field.rebuild_annotation() for name, field in kind.model_fields.items()}
     try:
-        return get_type_hints(kind)
+        return get_type_hints(kind, include_extras=True)
     except NameError:
         return inspect.get_annotations(kind)
 
@@ -37,7 +38,12 @@ def field_annotations(kind: type) -> dict[str, Any]:
 def classes_in(hint: Any) -> list[type]:
     """Returns `list` and `Essay` for `list[Essay]`."""
     origins = [get_origin(each) or each for each in _parts(hint)]
-    return [without_parameters(each) for each in origins if isinstance(each, type)]
+    kinds = [each for each in origins if isinstance(each, type)]
+    return [*kinds, *map(without_parameters, kinds)]
+
+
+def has_generic_model(hint: Any) -> bool:
+    return any(without_parameters(each) is not each for each in classes_in(hint))
 
 
 def are_different_members(hint: Any, sent: type, received: type) -> bool:
@@ -51,6 +57,22 @@ def are_different_members(hint: Any, sent: type, received: type) -> bool:
     )
 
 
+@lru_cache(maxsize=1_024)
+def imports_on_validation(model: type) -> bool:
+    """Whether a field of the model, at any depth, is an `ImportString`."""
+    found: list[Any] = [model]
+    for kind in found:
+        found.extend(_field_classes(kind).difference(found))
+    return ImportString in found
+
+
+@lru_cache(maxsize=1_024)
+def _field_classes(kind: type) -> frozenset[type]:
+    has_fields = issubclass(kind, BaseModel) or is_dataclass(kind)
+    hints = field_annotations(kind).values() if has_fields else ()
+    return frozenset(each for hint in hints for each in classes_in(hint))
+
+
 def _parts(hint: Any) -> list[Any]:
     """Returns the annotation and those in it, except the fields of models and dataclasses."""
     found = [hint]
@@ -62,7 +84,7 @@ def _parts(hint: Any) -> list[Any]:
 def _direct_parts(hint: Any) -> list[Any]:
     origin, arguments = get_origin(hint) or hint, list(get_args(hint))
     if origin is Annotated:
-        return arguments[:1]
+        return [arguments[0], *map(type, arguments[1:])]
     if origin is Literal:
         return [type(each) for each in arguments]
     if isinstance(origin, type) and issubclass(origin, dict | tuple):  # TypedDict, NamedTuple

@@ -13,7 +13,7 @@ def class_name(kind: type) -> str:
 
 
 def without_parameters(kind: type[T]) -> type[T]:
-    """Returns `Page` for the model `Page[Essay]`, which another process may not have created."""
+    """Returns `Page` for the model `Page[Essay]`."""
     return getattr(kind, "__pydantic_generic_metadata__", {}).get("origin") or kind
 
 

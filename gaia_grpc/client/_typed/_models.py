@@ -3,6 +3,7 @@
 A layout describes a piece of JSON. All its keys are optional:
 
     class        the name of the model that the piece stands for
+    origin       `Page` for `Page[Essay]`, if that will do in a process without the latter
     unset        its unset fields
     unvalidated  true if only `model_construct` restores it: providers' SDKs validate no response
     metadata     its `SDK_METADATA`
@@ -20,6 +21,7 @@ from typing import Any, TypeAlias
 from pydantic import BaseModel, RootModel
 from pydantic_core import from_json, to_json, to_jsonable_python
 
+from gaia_grpc.client._typed._annotations import imports_on_validation
 from gaia_grpc.client._typed._changes import SCALARS, Changes
 from gaia_grpc.client._typed._classes import class_name, loaded_classes, without_parameters
 from gaia_grpc.errors import UndecodableError
@@ -38,7 +40,7 @@ class Models:
                 self._remember(each)
 
     def _remember(self, kind: type[BaseModel]) -> str:
-        name = class_name(kind := without_parameters(kind))
+        name = class_name(kind)
         self._classes[name] = [kind]
         return name
 
@@ -56,11 +58,20 @@ class Models:
             layout["unset"] = sorted(unset)
         if metadata := {name: vars(value)[name] for name in SDK_METADATA if name in vars(value)}:
             layout["metadata"] = metadata
-        if losses := self._count_losses(value, plain, layout):
+        return plain, self._best_layout(value, plain, layout)
+
+    def _best_layout(self, model: BaseModel, plain: Any, layout: Layout) -> Layout:
+        """Returns the variant that loses the least, by trying them."""
+        losses = self._count_losses(model, plain, layout)
+        if losses:
             unvalidated = {**layout, "unvalidated": True}
-            if self._count_losses(value, plain, unvalidated) < losses:
-                return plain, unvalidated
-        return plain, layout
+            if (fewer := self._count_losses(model, plain, unvalidated)) < losses:
+                layout, losses = unvalidated, fewer
+        if (origin := without_parameters(type(model))) is not type(model):
+            name = self._remember(origin)
+            if self._count_losses(model, plain, {**layout, "class": name}) <= losses:
+                return {**layout, "origin": name}
+        return layout
 
     def _describe_parts(self, value: Any, plain: Any) -> Layout:
         """Equal layouts are stored once, so that a long list stays small."""
@@ -85,7 +96,9 @@ class Models:
                 plain[key] = self.restore(plain[key], part)
         if "class" not in layout:
             return plain
-        kind = self._find(layout["class"], plain)
+        kind = self._find(layout, plain)
+        if imports_on_validation(kind):
+            raise UndecodableError(f"{kind.__name__} has an ImportString, and needs an annotation")
         if layout.get("unvalidated"):
             model = _construct(kind, plain)
         elif "parts" in layout:
@@ -97,10 +110,14 @@ class Models:
         vars(model).update({name: metadata[name] for name in SDK_METADATA if name in metadata})
         return model
 
-    def _find(self, name: str, plain: Any) -> type[BaseModel]:
+    def _named(self, name: str) -> list[type[BaseModel]]:
         if name not in self._classes:
             self._classes[name] = loaded_classes(name, BaseModel)
-        if not (kinds := self._classes[name]):
+        return self._classes[name]
+
+    def _find(self, layout: Layout, plain: Any) -> type[BaseModel]:
+        name: str = layout["class"]
+        if not (kinds := self._named(name) or self._named(layout.get("origin", name))):
             raise UndecodableError(
                 f"the model {name} is not loaded; import or define it at the top of a module"
             )

@@ -11,7 +11,6 @@ import math
 import re
 from contextlib import suppress
 from dataclasses import astuple
-from functools import lru_cache
 from types import MemberDescriptorType, SimpleNamespace
 from typing import Any
 
@@ -149,6 +148,8 @@ def load_error(stored: dict[str, Any]) -> Exception:
     """Returns an error of the stored class; if that is not loaded, of its nearest base."""
     for name in stored["classes"]:
         for kind in loaded_classes(name, Exception):
+            if issubclass(kind, _StoredMessage):
+                continue
             with suppress(Exception):  # a class may refuse to be created in this way
                 error = _restore(kind, stored)
                 if "members" in stored or _message(error) == stored["message"]:
@@ -202,11 +203,8 @@ class _StoredMessage:
         return str(vars(self).get("__message__"))
 
 
-@lru_cache(maxsize=256)
 def _with_stored_message(kind: type[Exception]) -> type[Exception]:
     """Returns a subclass of the same name, for a class whose `__str__` needs what is not stored."""
-    if issubclass(kind, _StoredMessage):
-        return kind
     names = {"__module__": kind.__module__, "__qualname__": kind.__qualname__}
     return type(kind.__name__, (kind, _StoredMessage), {**names, "__str__": _StoredMessage.__str__})
 

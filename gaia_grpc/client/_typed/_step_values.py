@@ -1,8 +1,9 @@
 """Stores the value of a step.
 
 `value` is its JSON, and all that release 0.7.0 reads. If the return annotation alone does not
-restore the value, `models` has the layout of its pydantic models. With `needs_models`, more than
-the difference between set and unset fields depends on them.
+restore the value, `models` has the layout of its pydantic models. With `needs_models`, the
+annotation would give other classes, so it can't replace a class that is not loaded. `fits` names an
+annotation against which the restored value need not be validated.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
-from gaia_grpc.client._typed._annotations import classes_in
+from gaia_grpc.client._typed._annotations import classes_in, has_generic_model
 from gaia_grpc.client._typed._changes import Changes
 from gaia_grpc.client._typed._codec import ordered_json, report, return_codec, undecodable
 from gaia_grpc.client._typed._models import SDK_METADATA, Models
@@ -46,7 +47,9 @@ class StepCodec:
                 raise
             changes = self._changes(value, entry)
         else:
-            if changes.losses or changes.has_unset_fields or hasattr(value, SDK_METADATA[0]):
+            is_response = isinstance(value, BaseModel) and vars(value).keys() & SDK_METADATA
+            is_incomplete = changes.losses or changes.has_unset_fields or is_response
+            if is_incomplete and not changes.has_iterator:  # which can't be read again
                 entry, changes = self._improve(value, entry, changes)
         report(changes, f"the result of {self._name}")
         return entry
@@ -74,7 +77,15 @@ class StepCodec:
             plain, layout = self._models.describe(value, plain)
         except (ValueError, TypeError, RecursionError):
             return {}
-        return {"value": plain, "models": layout, "needs_models": are_needed} if layout else {}
+        if not layout:
+            return {}
+        entry = {"value": plain, "models": layout, "needs_models": are_needed}
+        # pydantic would validate a generic model again, which changes or refuses a response.
+        if self._codec and has_generic_model(self._hint):
+            with suppress(UndecodableError):
+                if not Changes(value, self._restore(ordered_json(plain), layout)).losses:
+                    entry["fits"] = self._codec.name
+        return entry
 
     def _changes(self, value: Any, entry: dict[str, Any]) -> Changes:
         try:
@@ -94,8 +105,10 @@ class StepCodec:
                 if entry.get("needs_models") or not self._codec:
                     raise
             else:
+                if not self._codec or entry.get("fits") == self._codec.name:
+                    return value
                 with suppress(UndecodableError):  # then the annotation has changed, and it wins
-                    return self._codec.validate(value) if self._codec else value
+                    return self._codec.validate(value)
         return self._codec.decode(data) if self._codec else json.loads(data)
 
     def _restore(self, data: bytes, layout: dict[str, Any]) -> Any:
