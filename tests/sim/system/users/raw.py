@@ -8,7 +8,7 @@ from google.protobuf import descriptor_pool
 from google.protobuf.message_factory import GetMessageClass
 
 from gaia_grpc import errors
-from gaia_grpc.client.rpc_errors import leader_hint, to_gaia_error
+from gaia_grpc.client.rpc_errors import UNREACHABLE, leader_hint, to_gaia_error
 from gaia_grpc.services.registry import SERVICES
 from tests.chaos.waiting_clients import METADATA, OPTIONS
 from tests.sim.system.kernel import KERNEL
@@ -47,7 +47,8 @@ class RawClient:
         except grpc.aio.AioRpcError as status:
             error = to_gaia_error(status)
             had_time = began_s >= world.progress.quiet_since_s and timeout_s > world.plan.call_s
-            if had_time and isinstance(error, TRANSIENT):
+            # A plain channel may still wait for its next attempt to connect.
+            if had_time and isinstance(error, TRANSIENT) and error.instance_reason != UNREACHABLE:
                 world.timeline.fail(f"{rpc} at {peer.name} fails without a fault: {error}")
             raise error from None
         if began_s >= world.progress.quiet_since_s:
