@@ -80,8 +80,8 @@ MUTANTS = (
         "system",
         "equally slow disks pass the leadership around",
         "gaia_grpc/node/handover.py",
-        "        elif self._only_others_can_store():\n",
-        "        elif engine.disk.stalled:\n",
+        "        elif self._is_stuck():\n",
+        "        elif self._is_stuck() or engine.disk.stalled:\n",
         (
             "tests/node/test_disk_handover.py::"
             "test_equally_slow_disks_keep_their_leader_and_stop_its_time",
