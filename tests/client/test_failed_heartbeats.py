@@ -20,7 +20,7 @@ async def test_a_failed_heartbeat_is_retried_before_the_session_fails(caplog):
     async def heartbeat(_, **options):
         sent_s.append(now_s() - began_s)
         if len(sent_s) <= 2:
-            await asyncio.sleep(options["timeout"])
+            await asyncio.wait([asyncio.Future()], timeout=options["timeout"])
             raise UnavailableError("no route")
         return session_pb2.HeartbeatResponse()
 
