@@ -63,7 +63,7 @@ class Peers:
         monkeypatch.setattr(recovery, "SystemClock", lambda: self.clock)
         # A busy machine is no failure.
         monkeypatch.setattr(real_time, "CHECK_TIMEOUT_S", PATIENCE_S)
-        monkeypatch.setattr(clocks, "ASK_TIMEOUT_S", PATIENCE_S)
+        monkeypatch.setattr(clocks, "OTHERS_TIMEOUT_S", PATIENCE_S)
 
     async def _leader(self):
         return self.cluster.drivers[await self.cluster.leader()]

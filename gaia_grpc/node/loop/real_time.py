@@ -77,8 +77,13 @@ class RealTime:
         read_clocks: ReadClocks,
         propose_first: Callable[[bytes], Awaitable[Applied]],
         wake: Callable[[], None],
+        read_timeout_s: float = 0.0,
     ) -> None:
-        """`max_level` is this peer's feature level. `propose_first` passes all that wait."""
+        """`max_level` is this peer's feature level. `propose_first` passes all that wait.
+
+        `read_timeout_s` is extra time for `read_clocks`, if that has a timeout of its own.
+        """
+        self._timeout_s = CHECK_TIMEOUT_S + read_timeout_s
         self._applier = applier
         self._clock = clock
         self._may_renew = max_level >= CALENDAR_LEVEL
@@ -126,7 +131,7 @@ class RealTime:
     def _begin(self, check: Callable[[], Awaitable[None]], *, holds: bool) -> None:
         async def run() -> None:
             try:
-                async with asyncio.timeout(CHECK_TIMEOUT_S):
+                async with asyncio.timeout(self._timeout_s):
                     await check()
             except (GaiaError, TimeoutError):
                 pass  # the next check tries again
