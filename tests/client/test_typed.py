@@ -166,7 +166,7 @@ NUMBERS = [1, 2]
         (raise_the_error_of_a_child, "ZeroDivisionError"),
         (lambda: invert.handle("t-1").result(), "task.map"),
         (lambda: step("a", invert, 1), "task.map"),
-        (lambda: step("a", lambda: Essay(Text="")), "return annotation"),
+        (lambda: step("a", lambda: Scan(b"", date.min)), "return annotation"),
         (lambda: step("a", lambda: "x" * (1 << 20)), "1 MiB"),
         (lambda: step("a", invert.map, "b", [1]), "outside its steps"),
         (lambda: invert.map("a", NUMBERS.reverse() or NUMBERS), "differs from .* an earlier run"),

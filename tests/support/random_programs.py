@@ -1,0 +1,145 @@
+"""Random programs of steps and maps, which run as a flow or as plain Python.
+
+A program's result does not depend on timing, but the order of `Program.seen` does.
+"""
+
+import asyncio
+import random
+
+TIMEOUT_S = 3
+LEAVES = ("call", "fallback", "retried", "hanging", "in_time", "pause", "group", "race", "map")
+BRANCHES = ("sequence", "gathered", "gathered", "as_completed", "nested")
+
+
+class ProviderError(Exception):
+    def __init__(self, message, *, status_code):
+        super().__init__(message)
+        self.status_code = status_code
+
+
+class Program:
+    """One run as plain Python. A flow overrides `step` and `map`."""
+
+    def __init__(self, seed, depth=3, leaves=LEAVES):
+        self._seed, self._depth, self._leaves = seed, depth, leaves
+        self.seen = []
+        """The parts outside steps that have ended, in order."""
+
+    async def step(self, name, function, *arguments):
+        return await function(*arguments)
+
+    async def map(self, name, texts):
+        return [each.upper() for each in texts]
+
+    def on_call(self, key):
+        """A paid call begins."""
+
+    def on_outcome(self, key):
+        """The program has got the value or the error of a paid call."""
+
+    async def run(self):
+        return await self._sequence("p")
+
+    def _draw(self, *subject):
+        return random.Random(repr((self._seed, subject)))
+
+    async def _part(self, path):
+        is_nested = "/" in path
+        kinds = [each for each in self._leaves if each != "map" or not is_nested]
+        if path.count(".") < self._depth:
+            kinds += BRANCHES * 2
+        kind = self._draw("kind", path).choice(kinds)
+        result = await getattr(self, f"_{kind}")(path)
+        if not is_nested:
+            self.seen.append(path)
+        return result
+
+    async def _provider(self, key, behavior) -> str:
+        self.on_call(key)
+        if behavior == "hangs":
+            await asyncio.Event().wait()
+        await asyncio.sleep(self._draw("time", key).choice([0, 0, 0.13, 0.41, 0.97]))
+        if behavior == "fails":
+            raise ProviderError(key, status_code=429)
+        return key
+
+    async def _call(self, path, behavior="works", number=0):
+        key = f"{path} {number}"
+        try:
+            value = await self.step(path, self._provider, key, behavior)
+        except ProviderError:
+            self.on_outcome(key)
+            raise
+        self.on_outcome(key)
+        return value
+
+    async def _fallback(self, path):
+        try:
+            return await self._call(path, "fails")
+        except ProviderError as error:
+            return [str(error), error.status_code, await self._call(f"{path}-cheap")]
+
+    async def _retried(self, path):
+        errors = []
+        while True:
+            try:
+                behavior = "fails" if len(errors) < 2 else "works"
+                return [errors, await self._call(path, behavior, len(errors))]
+            except ProviderError as error:
+                errors.append(str(error))
+
+    async def _hanging(self, path):
+        try:
+            async with asyncio.timeout(TIMEOUT_S):
+                return await self._call(path, "hangs")
+        except TimeoutError:
+            return "timed out"
+
+    async def _in_time(self, path):
+        return await asyncio.wait_for(self._call(path), TIMEOUT_S)
+
+    async def _pause(self, path):
+        await asyncio.sleep(self._draw("pause", path).uniform(0, 4))
+        return await self._call(path)
+
+    async def _group(self, path):
+        # In Python 3.11.2, a failed group breaks the later timeouts of its task.
+        return await asyncio.create_task(self._failing_group(path))
+
+    async def _failing_group(self, path):
+        try:
+            async with asyncio.TaskGroup() as group:
+                group.create_task(self._call(f"{path}-slow", "hangs"))
+                group.create_task(self._call(path, "fails"))
+        except ExceptionGroup as errors:
+            return [str(each) for each in errors.exceptions]
+
+    async def _race(self, path):
+        calls = self._call(f"{path}-slow", "hangs"), self._call(path)
+        tasks = [asyncio.create_task(each) for each in calls]
+        try:
+            done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+            return [each.result() for each in done]
+        finally:
+            for each in tasks:
+                each.cancel()
+
+    async def _map(self, path):
+        return await self.map(path, [path])
+
+    def _paths(self, path):
+        return [f"{path}.{at}" for at in range(self._draw("width", path).randint(2, 3))]
+
+    async def _sequence(self, path):
+        return [await self._part(each) for each in self._paths(path)]
+
+    async def _gathered(self, path):
+        return await asyncio.gather(*map(self._part, self._paths(path)))
+
+    async def _as_completed(self, path):
+        async with asyncio.TaskGroup() as group:
+            tasks = [group.create_task(self._part(each)) for each in self._paths(path)]
+            return sorted([await each for each in asyncio.as_completed(tasks)], key=repr)
+
+    async def _nested(self, path):
+        return await self.step(path, self._gathered, f"{path}/")
