@@ -118,9 +118,6 @@ class StepCodec:
             raise undecodable(error.title, error.errors()) from None
 
 
-step_codec = StepCodec
-
-
 def _plain_json(value: Any, default: Callable[[Any], None] | None = None) -> Any:
     """Without an annotation only plain JSON is safe: an object would come back as a dict."""
     return json.loads(ordered_json(value, default))
