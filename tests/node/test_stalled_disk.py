@@ -212,3 +212,19 @@ async def test_b8_snapshot_is_complete_only_once_the_log_is_on_disk_up_to_it(
         info = snapshots.latest()
         assert info is not None
         assert engine_of(driver).core.durable_index >= info.meta.index
+
+
+async def test_stop_waits_longer_for_a_disk_that_is_known_to_be_slow(tmp_path):
+    cluster, gate = LocalCluster(tmp_path, ("n1",)), Gate()
+    cluster.storage = IMPATIENT
+    async with running(cluster):
+        engine = engine_of(cluster.drivers[await cluster.leader()])
+        engine.writer.stats.latest_ns.append(300_000_000)
+        gate.install(cluster, "n1")
+        gate.hang()
+        proposal = engine.propose(enqueue(0))
+        await until(lambda: proposal.admitted)
+        proposal.future.cancel()
+        asyncio.get_running_loop().call_later(0.6, gate.go_on)
+        await cluster.stop("n1")
+        assert not engine.writer.running
