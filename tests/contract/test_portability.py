@@ -53,6 +53,11 @@ def test_a_pipe_hides_no_failed_test_from_an_old_make(tmp_path):
     assert make(tmp_path, "suite", failing="-m pytest").returncode != 0
 
 
+def test_the_example_installs_no_development_tools(tmp_path):
+    lines = make(tmp_path, "example", failing="nothing").stdout.splitlines()
+    assert [line.split()[-1] for line in lines if "pip install" in line] == [".[example,fast]"]
+
+
 def test_pip_prefers_an_older_wheel_to_compiling(tmp_path):
     output = make(tmp_path, "setup-run", failing="nothing").stdout
     assert "--prefer-binary" in output
