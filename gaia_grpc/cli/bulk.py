@@ -40,6 +40,12 @@ NewerOption = Annotated[
 AccountOption = Annotated[str | None, typer.Option("--account", help="Only tasks of this account.")]
 FairKeyOption = Annotated[str | None, typer.Option("--fair-key", help="Only this fair key.")]
 DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Only show what would happen.")]
+ChildrenOption = Annotated[
+    bool,
+    typer.Option(
+        "--include-children", help="Also children whose outcome a flow needs or has used."
+    ),
+]
 YesOption = Annotated[bool, typer.Option("--yes", help="Do not ask before acting on a filter.")]
 
 
@@ -80,13 +86,19 @@ def run_bulk(
     *,
     reason: str = "",
     from_start: bool = False,
+    include_children: bool = False,
 ) -> task_pb2.BulkUpdateTasksResponse:
     """Acts only on the tasks that existed when they were counted. Returns the sums."""
     if not tasks.ListFields():
         raise ConfigError("name a task, or give a filter such as --type or --older-than")
     action = task_pb2.BulkAction.Value(f"BULK_ACTION_{verb.upper()}")
     request = task_pb2.BulkUpdateTasksRequest(
-        action=action, filter=tasks, reason=reason, from_start=from_start, dry_run=True
+        action=action,
+        filter=tasks,
+        reason=reason,
+        from_start=from_start,
+        include_children=include_children,
+        dry_run=True,
     )
     done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
     if verb == "delete" and not (dry_run or done.count):
@@ -110,7 +122,9 @@ def run_bulk(
         print(f"{DONE[verb]} {_effect(done, verb, 'ended')}")
         if done.cancel_id:
             print(_undo_advice(cluster, done.cancel_id, done.count + done.dependents))
-    if not done.count and verb == "delete":
+    if done.skipped_children:
+        note_skipped_children(done.skipped_children, verb, dry_run=dry_run)
+    elif not done.count and verb == "delete":
         print_note("only finished tasks can be deleted: cancel unfinished ones first")
     if done.skipped:
         skipped = f"{'would skip' if dry_run else 'skipped'} {counted(done.skipped, 'task')}"
@@ -118,6 +132,14 @@ def run_bulk(
         if not dry_run:
             raise typer.Exit(1)
     return done
+
+
+def note_skipped_children(count: int, verb: str, *, dry_run: bool = False) -> None:
+    skipped = f"{'would skip' if dry_run else 'skipped'} {counted(count, 'child task')}"
+    if verb == "requeue":
+        print_note(f"{skipped} whose flow has continued; --include-children overrides this")
+    else:
+        print_note(f"{skipped} that a flow needs: {verb} the flow, or add --include-children")
 
 
 def _effect(done: task_pb2.BulkUpdateTasksResponse, verb: str, end: str) -> str:
@@ -183,6 +205,7 @@ def delete_tasks(
     newer_than: NewerOption = None,
     account: AccountOption = None,
     fair_key: FairKeyOption = None,
+    include_children: ChildrenOption = False,
     dry_run: DryRunOption = False,
     yes: YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -192,6 +215,8 @@ def delete_tasks(
     tasks = make_filter(
         task_type, state, error_type, older_than, newer_than, account, fair_key, task_id
     )
-    done = run_bulk(cluster, "delete", tasks, dry_run=dry_run, yes=yes, json_output=json_output)
+    done = run_bulk(
+        cluster, "delete", tasks, dry_run, yes, json_output, include_children=include_children
+    )
     if done.applied_index:
         erase_tasks(cluster, done.applied_index)

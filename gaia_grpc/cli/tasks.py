@@ -234,6 +234,7 @@ def cancel_task(
     newer_than: bulk.NewerOption = None,
     account: bulk.AccountOption = None,
     fair_key: bulk.FairKeyOption = None,
+    include_children: bulk.ChildrenOption = False,
     dry_run: bulk.DryRunOption = False,
     yes: bulk.YesOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
@@ -244,7 +245,16 @@ def cancel_task(
         task_type, state, error_type, older_than, newer_than, account, fair_key
     )
     if task_id is None:
-        bulk.run_bulk(cluster, "cancel", tasks, dry_run, yes, json_output, reason=reason)
+        bulk.run_bulk(
+            cluster,
+            "cancel",
+            tasks,
+            dry_run,
+            yes,
+            json_output,
+            reason=reason,
+            include_children=include_children,
+        )
         return
     if tasks.ListFields() or dry_run:
         raise ConfigError("a filter and --dry-run do not go with a task's id")

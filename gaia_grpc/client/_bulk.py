@@ -53,7 +53,7 @@ async def update_all(
     on_step: Callable[[task_pb2.BulkUpdateTasksResponse], object] = lambda step: None,
 ) -> task_pb2.BulkUpdateTasksResponse:
     """Makes all steps of a bulk action; returns their sums. `on_step` gets each response."""
-    count = skipped = dependents = 0
+    count = skipped = dependents = skipped_children = 0
     while True:
         request.request_id = ""
         step: task_pb2.BulkUpdateTasksResponse = await connection.call(
@@ -61,9 +61,11 @@ async def update_all(
         )
         on_step(step)
         dependents += step.dependents
+        skipped_children += step.skipped_children
         count, skipped = count + step.count, skipped + step.skipped
         if request.dry_run or not step.next_page_token:
             step.count, step.skipped, step.dependents = count, skipped, dependents
+            step.skipped_children = skipped_children
             return step
         request.page_token = step.next_page_token
 
@@ -73,23 +75,35 @@ class BulkActions(TaskReads):
     """The part of `TasksApi` for bulk actions. In a secure cluster they need an operator."""
 
     async def cancel_all(
-        self, tasks: task_pb2.TaskFilter, reason: str = "", *, dry_run: bool = False
+        self,
+        tasks: task_pb2.TaskFilter,
+        reason: str = "",
+        *,
+        dry_run: bool = False,
+        include_children: bool = False,
     ) -> task_pb2.BulkUpdateTasksResponse:
         """Cancels the unfinished tasks that match a `task_filter` and exist now.
 
         The response's `count` says how many, and `dependents` how many others fail with them.
-        With `dry_run` they are only counted.
+        With `dry_run` they are only counted. Children whose outcome a flow needs or has used are
+        counted in `skipped_children` and stay unchanged, unless you set `include_children`.
         """
         request = task_pb2.BulkUpdateTasksRequest(
             action=task_pb2.BULK_ACTION_CANCEL,
             filter=tasks,
             reason=clean_name(reason),
             dry_run=dry_run,
+            include_children=include_children,
         )
         return await update_all(self._connection, request)
 
     async def requeue_all(
-        self, tasks: task_pb2.TaskFilter, *, from_start: bool = False, dry_run: bool = False
+        self,
+        tasks: task_pb2.TaskFilter,
+        *,
+        from_start: bool = False,
+        dry_run: bool = False,
+        include_children: bool = False,
     ) -> task_pb2.BulkUpdateTasksResponse:
         """Requeues the matching tasks that are FAILED or CANCELLED now; see `cancel_all`."""
         request = task_pb2.BulkUpdateTasksRequest(
@@ -97,14 +111,18 @@ class BulkActions(TaskReads):
             filter=tasks,
             from_start=from_start,
             dry_run=dry_run,
+            include_children=include_children,
         )
         return await update_all(self._connection, request)
 
     async def delete_all(
-        self, tasks: task_pb2.TaskFilter, *, dry_run: bool = False
+        self, tasks: task_pb2.TaskFilter, *, dry_run: bool = False, include_children: bool = False
     ) -> task_pb2.BulkUpdateTasksResponse:
         """Deletes the matching tasks that are finished now; see `cancel_all`."""
         request = task_pb2.BulkUpdateTasksRequest(
-            action=task_pb2.BULK_ACTION_DELETE, filter=tasks, dry_run=dry_run
+            action=task_pb2.BULK_ACTION_DELETE,
+            filter=tasks,
+            dry_run=dry_run,
+            include_children=include_children,
         )
         return await update_all(self._connection, request)

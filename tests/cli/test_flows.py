@@ -59,3 +59,27 @@ def test_a_bulk_cancel_covers_the_children(gaia, failed):
     done, undo = gaia("tasks", "cancel", "--type", "mark-class", "--yes")[1].splitlines()
     assert done == "cancelled 1 task and ended 1 dependent or child task"
     assert gaia(*undo.split()[3:], "--yes")[:2] == (0, "requeued 2 tasks\n")
+
+
+@pytest.mark.parametrize(
+    ("words", "text"),
+    [
+        ("{}", "and 1 child task that failed it"),
+        ("--failed", "requeued 2 of 2 tasks"),
+        ("--state failed --yes", "requeued 1 task and 1 child task"),
+    ],
+)
+def test_one_requeue_covers_a_flow_and_its_failed_child(gaia, tasks, failed, words, text):
+    code, out, _ = gaia("tasks", "requeue", *words.format(failed[0]).split())
+    assert (code, out.splitlines()[-1]) == (0, text)
+    states = [tasks.get(each).task.state for each in failed]
+    assert states == [task_pb2.TASK_STATE_BLOCKED, task_pb2.TASK_STATE_PENDING]
+
+
+def test_filters_report_the_children_that_they_skip(gaia, tasks, failed):
+    words = ("tasks", "delete", "--state", "completed", "--dry-run")
+    assert "would skip 2 child tasks that a flow needs" in gaia(*words)[2]
+    assert "would delete 2 tasks" in gaia(*words, "--include-children")[1]
+    tasks.requeue(failed[0], from_start=True)
+    assert "skipped 1 child task whose flow" in gaia("tasks", "requeue", "--failed")[2]
+    assert "1 of 1" in gaia("tasks", "requeue", "--failed", "--include-children")[1]

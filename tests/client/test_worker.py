@@ -328,7 +328,7 @@ async def test_a_result_that_is_refused_fails_the_attempt(peers: Peers, connect:
     client = await connect(peers[0])
     async with Worker(client, name="w", handler=grade) as worker:
         await queue.until(lambda: bool(queue.lines("completed t2")))
-    assert queue.lines("failed") == ["failed t1 InvalidArgumentError: result is too large False"]
+    assert queue.lines("failed") == ["failed t1 InvalidArgumentError: result is too large True"]
     assert (worker.counters.completed, worker.counters.failed) == (1, 1)
 
 

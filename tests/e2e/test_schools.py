@@ -229,6 +229,26 @@ async def test_a_lock_is_lost_with_the_move(cells: TwoCells, school: str, client
     assert (await cells.old.locks.get("held")).lock.holder == ""
 
 
+async def test_a_move_names_the_flows_that_stay_behind(cells, school, client, capsys):
+    await client.tasks.enqueue("left-flow")
+    await cells.old.tasks.enqueue("left-flow")
+    session = (await cells.old.sessions.register("flows", max_concurrent_tasks=2)).session
+    claimed = await cells.old.tasks.claim(session.session_id, max_tasks=2, task_types=["left-flow"])
+    for flow in claimed.tasks:
+        request = task_pb2.EnqueueChildTasksRequest(
+            task_id=flow.task_id,
+            claim_token=flow.claim_token,
+            session_id=flow.claimed_by,
+            tasks=[{"task_type": "left-child", "idempotency_key": "a"}],
+        )
+        await cells.old.call(lambda peer: peer.tasks.EnqueueChildTasks, request)
+        await cells.old.tasks.release(flow, wait_for_children=True)
+    await move.move_school(cells.old, school, "south", Door(tuple(cells.south.addresses)))
+    assert f"1 unfinished flow of {school} ({claimed.tasks[0].task_id})" in capsys.readouterr().err
+    for flow in claimed.tasks:
+        await cells.old.tasks.cancel(flow)
+
+
 async def test_a_move_waits_for_the_locks_of_its_school(
     cells: TwoCells, school: str, client: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:

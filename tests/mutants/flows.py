@@ -10,10 +10,31 @@ def _mutant(name, module, old, new, test):
 
 MUTANTS = (
     _mutant(
+        "children join the end of the queue",
+        "children",
+        "child.ancestry = parent.path",
+        "pass",
+        "test_flow_order.py::test_a_nested_flow_finishes_before_its_siblings",
+    ),
+    _mutant(
+        "a snapshot forgets the children that are still to be requeued",
+        "codec",
+        "= task.used_children, task.requeue_from",
+        "= task.used_children, 0",
+        "test_child_outcomes.py::test_ten_thousand_children_are_requeued_in_batches",
+    ),
+    _mutant(
+        "a waiting result is accepted with an older token",
+        "table",
+        "may_wait and is_last_holder and",
+        "may_wait and",
+        "test_waiting_results.py::test_a_new_claim_or_a_requeue_makes_it_stale",
+    ),
+    _mutant(
         "a parent resumes after its first child",
         "dependencies",
-        "return not self._store.children.open_of(task.number)",
-        "return True",
+        "and not self._store.children.open_of(task.number)",
+        "and True",
         "test_children.py::test_a_parent_resumes_when_its_last_child_has_finished_in_any_way",
     ),
     _mutant(

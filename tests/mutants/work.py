@@ -43,8 +43,8 @@ MUTANTS = (
         "task",
         "a dry run counts no dependents",
         "gaia_grpc/state/tasks/bulk.py",
-        "found.dependents += 1",
-        "found.dependents += 0",
+        "found.dependents += 1\n            elif _is_protected",
+        "found.dependents += 0\n            elif _is_protected",
         (MIXED,),
     ),
     Mutant(
@@ -121,9 +121,9 @@ MUTANTS = (
         "task",
         "some completions are acknowledged but not stored",
         TASKS,
-        "                    holder = self._endings.complete(task, completion.result, used)\n",
-        "                    if len(completion.result) != 1:\n"
-        "                        holder = self._endings.complete(task, completion.result, used)\n",
+        "        return self._endings.complete(task, completion.result, used)\n",
+        "        if len(completion.result) != 1:\n"
+        "            return self._endings.complete(task, completion.result, used)\n",
         ("tests/e2e/test_bursts.py::test_burst_of_a_thousand_completions_loses_nothing",),
     ),
     Mutant(

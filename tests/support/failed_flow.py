@@ -9,6 +9,7 @@ app = App()
 
 async def ask_model(text):
     current_job().write(f"You wrote: {text}")
+    current_job().use(cost=0.01)
     return {"quote": text} if text else {"points": 0}
 
 

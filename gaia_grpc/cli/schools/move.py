@@ -8,9 +8,17 @@ from decimal import Decimal
 
 from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED, SET_STATE_OPEN, Question
 from gaia.classroom.v1.classroom_pb2 import Classroom
-from gaia.task.v1.task_pb2 import Budget, PutScheduleRequest, Schedule
+from gaia.task.v1.task_pb2 import (
+    TASK_STATE_BLOCKED,
+    TASK_STATE_CLAIMED,
+    TASK_STATE_PENDING,
+    TASK_STATE_SCHEDULED,
+    Budget,
+    PutScheduleRequest,
+    Schedule,
+)
 
-from gaia_grpc.cli.output import print_note
+from gaia_grpc.cli.output import counted, print_note
 from gaia_grpc.cli.schools.cells import Door
 from gaia_grpc.client import Client
 from gaia_grpc.common.usage_bounds import MICROS
@@ -24,6 +32,8 @@ from gaia_grpc.rosters.overlaps import CONSEQUENCE, Person, describe
 from gaia_grpc.rosters.writer import PREFIX_LEVEL
 
 LOOK_S = 0.2
+MAX_NAMED_FLOWS = 5
+OPEN_STATES = (TASK_STATE_BLOCKED, TASK_STATE_SCHEDULED, TASK_STATE_PENDING, TASK_STATE_CLAIMED)
 SETS_LEVEL = 22
 RESULTS_LEVEL = 26
 SCHEDULES_LEVEL = 26
@@ -73,7 +83,27 @@ async def move_school(
         if here[0].prefixed_ids or (not arrived and any(each.prefixed_ids for each in there)):
             await school.classrooms.import_all([], prefixed_ids=here[0].prefixed_ids)
         await _move_schedules(schedules, old, school)
+    await _report_flows(old, school_id)
     return len(rooms)
+
+
+async def _report_flows(old: Client, school_id: str) -> None:
+    """Tasks stay behind while the school's workers leave, so its flows would wait unnoticed."""
+    flow_ids = {
+        task.task_id
+        for state in OPEN_STATES
+        async for task in old.tasks.list(state=state, page_size=1_000)
+        if task.child_count
+        and not task.parent_task_id
+        and (task.school_id or task.account) == school_id
+    }
+    if flow_ids:
+        named = ", ".join(sorted(flow_ids)[:MAX_NAMED_FLOWS])
+        more = ", ..." if len(flow_ids) > MAX_NAMED_FLOWS else ""
+        print_note(
+            f"warning: the old cell keeps {counted(len(flow_ids), 'unfinished flow')} of "
+            f"{school_id} ({named}{more}); to finish them, run a worker there without --school"
+        )
 
 
 async def _rooms(client: Client, school_id: str) -> list[Classroom]:

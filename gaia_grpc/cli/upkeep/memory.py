@@ -35,7 +35,7 @@ EVICTIONS = {
     "completed": "deleted completed tasks with their results and idempotency keys",
     "cancelled": "deleted cancelled tasks",
     "failed": "deleted dead letters",
-    "rejected_result": "failed attempts because their results had no room",
+    "rejected_result": "rejected results that had no room",
 }
 
 

@@ -16,6 +16,8 @@
     output.py            the output that an attempt writes and callers read
     dependencies.py      tasks that wait for others; causes.py has their errors
     children.py          the children of each task
+    child_outcomes.py    which failed children a flow has used, and which are requeued with it
+    waiting_results.py   results that wait at their worker until the queue has room
     views.py             a task as callers see it
     store.py             all tasks, and every move between their states; counts.py counts them
     record.py            one task; optional_fields.py for fields that few tasks have
@@ -28,5 +30,5 @@
     watch.py             messages of a watch
     number_runs.py       finds existing task numbers for lists
 
-Only store.py changes a task, so that a snapshot can copy it first.
+Only store.py and its parts change a task, so that a snapshot can copy it first.
 """

@@ -22,6 +22,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.state.base import page_tokens, refusal
 from gaia_grpc.state.base.commands import MAX_EXAMPLES, TASK_ERASURE_LEVEL, UNDO_LEVEL
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import TaskEndings
 from gaia_grpc.state.tasks.record import (
@@ -90,9 +91,15 @@ class BulkActions:
             left.cancel_id = left.cancel_id or self._context.index
         dead_letters = self._store.totals.dead_letters
         step = task_pb2.BulkUpdateTasksResponse()
+        outcomes = ChildOutcomes(self._context, self._store)
         for task in self._matching(body, left):
             if step.count + step.skipped == MAX_CHANGED or not self._context.work.has_room():
                 break
+            if body.action == REQUEUE and outcomes.follows_requeue(task):
+                continue
+            if _is_protected(task, body, outcomes):
+                step.skipped_children += 1
+                continue
             if body.action == CANCEL:
                 self._store.note_cancel(task, left.cancel_id)
                 step.dependents += len(self._store.children.open_of(task.number))
@@ -108,7 +115,9 @@ class BulkActions:
                     step.skipped += 1
                     continue
                 is_undo = self._has_undo and body.filter.cancel_id != 0
-                self._dependencies.requeue(task, is_undo=is_undo, from_start=body.from_start)
+                step.dependents += self._dependencies.requeue(
+                    task, is_undo=is_undo, from_start=body.from_start
+                )
             elif not self._delete(task, step):
                 break
             step.count += 1
@@ -143,6 +152,8 @@ class BulkActions:
         found = query_pb2.TaskCount(page_token=_token(body, left, always=True))
         changed = {int(number): int(last) for number, last in _CHANGED.findall(earlier)}
         matches, end = self._test(body, left.began_ms), max([left.last, *changed.values()])
+        outcomes = ChildOutcomes(self._context, store)
+        with_children = () if body.from_start or body.filter.cancel_id else changed
         for examined, task in enumerate(store.after(left.first - 1)):
             if task.number > end:
                 break
@@ -151,10 +162,17 @@ class BulkActions:
                 needed = [f"{each}:{last}" for each, last in changed.items() if last >= left.first]
                 found.next_page_token = " ".join((_token(body, left, always=True), *needed))
                 break
-            if task.number > left.last or not matches(task):
+            if body.action == REQUEUE and outcomes.follows_requeue(task, with_children):
+                if task.parent not in changed:  # an earlier requeue covers it
+                    continue
+                found.dependents += 1
+            elif task.number > left.last or not matches(task):
                 if not self._follows(task, body.action, changed):
                     continue
                 found.dependents += 1
+            elif _is_protected(task, body, outcomes):
+                found.skipped_children += 1
+                continue
             elif body.action == REQUEUE and self._dependencies.failed_dependency(task, changed):
                 found.skipped += 1
                 continue
@@ -264,6 +282,19 @@ class BulkActions:
             return not any(map(matches, linked))
 
         return matches if wanted.task_id else matches_by_itself
+
+
+def _is_protected(
+    task: Task, body: task_pb2.BulkUpdateTasksRequest, outcomes: ChildOutcomes
+) -> bool:
+    """Returns whether the action would change an outcome that a flow needs or has used."""
+    if not task.parent or body.include_children or body.filter.task_id:
+        return False
+    if body.action == REQUEUE and body.filter.cancel_id:
+        return outcomes.is_used_since_cancel(task)
+    if body.action == REQUEUE:
+        return outcomes.is_used(task)
+    return outcomes.is_awaited(task) if body.action == CANCEL else outcomes.is_needed(task)
 
 
 def _selection(body: task_pb2.BulkUpdateTasksRequest) -> task_pb2.BulkUpdateTasksRequest:

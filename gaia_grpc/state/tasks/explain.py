@@ -14,9 +14,11 @@ from gaia.command.v1 import query_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import page_tokens
+from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.sessions.record import HEALTHY, Session
 from gaia_grpc.state.sessions.score import NONE, affinity_score
 from gaia_grpc.state.sessions.table import SessionTable, explain
+from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes, is_requeueing
 from gaia_grpc.state.tasks.lines import line_share
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
@@ -30,6 +32,7 @@ from gaia_grpc.state.tasks.record import (
     task_id_of,
 )
 from gaia_grpc.state.tasks.store import TaskStore
+from gaia_grpc.state.tasks.waiting_results import has_waiting_result
 from gaia_grpc.state.tasks.waits import WaitList
 
 NOT_PENDING = task_pb2.ASSIGNMENT_OBSTACLE_TASK_NOT_PENDING
@@ -64,7 +67,10 @@ MOST_NAMED = 8
 class TaskExplainer:
     """Answers `ExplainAssignmentRequest`."""
 
-    def __init__(self, sessions: SessionTable, store: TaskStore, waits: WaitList) -> None:
+    def __init__(
+        self, context: Context, sessions: SessionTable, store: TaskStore, waits: WaitList
+    ) -> None:
+        self._context = context
         self._waits = waits
         self._sessions = sessions
         self._store = store
@@ -237,10 +243,14 @@ class TaskExplainer:
         if task.state == COMPLETED:
             return "completed; nobody will get it"
         reason = f" ({task.last_error})" if task.last_error else ""
-        return f"{state_name(task.state).lower()}{reason}; needs RequeueTask"
+        is_used = ChildOutcomes(self._context, self._store).is_used(task)
+        advice = "its flow has continued without it" if is_used else "needs RequeueTask"
+        return f"{state_name(task.state).lower()}{reason}; {advice}"
 
     def _describe_blocked(self, task: Task) -> str:
         """Names the open dependencies and their states."""
+        if is_requeueing(task):
+            return "blocked; its failed children are being requeued"
         if task.claim_token:
             count = len(self._store.children.open_of(task.number))
             return f"blocked; waits for {count} of its children to finish"
@@ -269,7 +279,9 @@ def _why_first(session: Session, first: Task, task: Task, epoch: int) -> str:
     scores = [affinity_score(session.specialty, each.affinity) for each in (first, task)]
     if scores[0] != scores[1]:
         return f"affinity score {scores[0]} over {scores[1]}"
-    return "its turn comes first" if task.share and task.share.fair_key else "older"
+    if task.share and task.share.fair_key:
+        return "its turn comes first"
+    return "its flow is older" if first.ancestry and first.number > task.number else "older"
 
 
 def _aged_priority(task: Task, epoch: int) -> str:
@@ -282,5 +294,7 @@ def _aged_priority(task: Task, epoch: int) -> str:
 
 def _describe_scheduled(task: Task, now_ms: int) -> str:
     left_s = max(task.available_ms - now_ms, 0) / 1000
+    if has_waiting_result(task):
+        return "scheduled; its worker keeps the result until the queue has room (task.max_mib)"
     why = f"retry {task.retry_count} of {task.max_retries}" if task.retry_count else "delayed"
     return f"scheduled; {why}; may be claimed in {left_s:.1f} s"

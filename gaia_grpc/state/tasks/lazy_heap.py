@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import heapq
 from collections.abc import Callable
-from typing import Final
+from typing import Final, Generic, TypeVar
+
+Key = TypeVar("Key", int, bytes)
 
 COMPACT_AT_LEAST = 64
 KEYS_PER_LEAVE: Final = 8
@@ -13,8 +15,8 @@ TOPS_PER_LEAVE: Final = 2
 """Stale keys dropped from the top each time, so that `first` seldom finds many."""
 
 
-class LazyHeap:
-    """Integers, smallest first. `live` counts the members; the heap may also hold stale keys.
+class LazyHeap(Generic[Key]):
+    """Keys, smallest first. `live` counts the members; the heap may also hold stale keys.
 
     A key may leave and be added again while its stale copy is still in the heap. The copies are
     equal, so either may be taken.
@@ -27,20 +29,20 @@ class LazyHeap:
     __slots__ = ("_keys", "_moved", "_seen", "live")
 
     def __init__(self) -> None:
-        self._keys: list[int] = []
-        self._moved: list[int] = []
-        self._seen: set[int] | None = None
+        self._keys: list[Key] = []
+        self._moved: list[Key] = []
+        self._seen: set[Key] | None = None
         """Keys that have moved; None if no compaction is under way."""
         self.live = 0
 
     def __len__(self) -> int:
         return len(self._keys) + len(self._moved)
 
-    def add(self, key: int) -> None:
+    def add(self, key: Key) -> None:
         heapq.heappush(self._keys if self._seen is None else self._moved, key)
         self.live += 1
 
-    def leave(self, is_live: Callable[[int], bool], key: int | None = None) -> None:
+    def leave(self, is_live: Callable[[Key], bool], key: Key | None = None) -> None:
         """Removes a member. `is_live` must already return False for its key."""
         self.live -= 1
         keys = self._keys
@@ -56,7 +58,7 @@ class LazyHeap:
         elif len(keys) > 2 * self.live + COMPACT_AT_LEAST:
             self._seen = set()
 
-    def first(self, is_live: Callable[[int], bool]) -> int | None:
+    def first(self, is_live: Callable[[Key], bool]) -> Key | None:
         """Returns the smallest member without removing it, or None."""
         if 0 < self.live == len(self._keys) and not self._moved:  # no key is stale
             return self._keys[0]
@@ -68,7 +70,7 @@ class LazyHeap:
             return moved if top is None else top
         return min(top, moved)
 
-    def _move(self, seen: set[int], is_live: Callable[[int], bool]) -> None:
+    def _move(self, seen: set[Key], is_live: Callable[[Key], bool]) -> None:
         keys = self._keys
         for _ in range(min(KEYS_PER_LEAVE, len(keys))):
             key = keys.pop()
@@ -80,7 +82,7 @@ class LazyHeap:
             self._keys, self._moved, self._seen = self._moved, keys, None
 
 
-def _top(keys: list[int], is_live: Callable[[int], bool]) -> int | None:
+def _top(keys: list[Key], is_live: Callable[[Key], bool]) -> Key | None:
     while keys:
         if is_live(keys[0]):
             return keys[0]

@@ -3,6 +3,8 @@
 Only the head of a line competes for a claim. It ages from when it became the head, and among equals
 it comes after all that competed before it. So lines take turns, however long and old they are. A
 turn given at the enqueue would not do: the age of a long line would outrank it.
+
+Within a line, a child has the place of its root. That changes no turn of another line.
 """
 
 from __future__ import annotations
@@ -11,12 +13,32 @@ from collections import OrderedDict
 from collections.abc import Callable
 from typing import TypeAlias
 
+from gaia_grpc.state.tasks.lazy_heap import LazyHeap
 from gaia_grpc.state.tasks.pending_index import PendingIndex
 from gaia_grpc.state.tasks.record import Share, Task
 
 LineKey: TypeAlias = tuple[str, str, str, str, int, bool]
 Line: TypeAlias = OrderedDict[int, tuple[Task, Share]]
 """By task number, the head first."""
+
+
+class _WaitingChildren:
+    """The children behind the head of a line, in the order of their paths."""
+
+    def __init__(self) -> None:
+        self.by_path: dict[bytes, tuple[Task, Share]] = {}
+        self._paths: LazyHeap[bytes] = LazyHeap()
+
+    def add(self, task: Task, share: Share) -> None:
+        self.by_path[path := task.path] = (task, share)
+        self._paths.add(path)
+
+    def remove(self, task: Task) -> None:
+        del self.by_path[task.path]
+        self._paths.leave(self.by_path.__contains__, task.path)
+
+    def first(self) -> tuple[Task, Share]:
+        return self.by_path[self._paths.first(self.by_path.__contains__) or b""]
 
 
 class Lines:
@@ -27,6 +49,8 @@ class Lines:
         self._index = index
         self._make_head = make_head
         self._lines: dict[LineKey, Line] = {}
+        self._children: dict[LineKey, _WaitingChildren] = {}
+        """They are in `_lines` too."""
         self._loading: list[tuple[Task, Share]] = []
         self.last_turn = 0
 
@@ -44,6 +68,7 @@ class Lines:
             return
         self.last_turn += 1
         share.turn = -self.last_turn if returns else self.last_turn
+        self._index_child(task, share)
         if returns:
             head = next(iter(line))
             line.move_to_end(task.number, last=False)
@@ -58,10 +83,14 @@ class Lines:
         if share.after_number:
             self._index.remove(task)
             if line:
-                head, following = next(iter(line.values()))
+                head, following = self._next_head(key)
+                line.move_to_end(head.number, last=False)
+                self._unindex_child(key, head)
                 self._promote(head, following)
             else:
                 del self._lines[key]
+        else:
+            self._unindex_child(key, task)
         share.turn = share.after_number = 0
         return following
 
@@ -78,7 +107,27 @@ class Lines:
             line[task.number] = (task, share)
             if share.after_number:
                 self._index.add(task)
+            else:
+                self._index_child(task, share)
         self._loading = []
+
+    def _next_head(self, key: LineKey) -> tuple[Task, Share]:
+        """Returns the first of the line, or a child of an older root."""
+        first = next(iter(self._lines[key].values()))
+        has_returned = first[1].turn < 0
+        if has_returned or key not in self._children:
+            return first
+        return min(first, self._children[key].first(), key=lambda each: each[0].path)
+
+    def _index_child(self, task: Task, share: Share) -> None:
+        if task.ancestry:
+            self._children.setdefault(_key(task, share), _WaitingChildren()).add(task, share)
+
+    def _unindex_child(self, key: LineKey, task: Task) -> None:
+        if task.ancestry:
+            self._children[key].remove(task)
+            if not self._children[key].by_path:
+                del self._children[key]
 
     def _promote(self, task: Task, share: Share) -> None:
         self.last_turn += 1

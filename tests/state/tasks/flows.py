@@ -10,9 +10,10 @@ def specs(count, first=0, task_type="part", **fields):
     return [{"task_type": task_type, "idempotency_key": str(key), **fields} for key in keys]
 
 
-def bulk(log, action, *, from_start=False, school_id="", **wanted):
+def bulk(log, action, *, from_start=False, include_children=False, school_id="", **wanted):
     """Returns the (count, dependents) of a dry run, and the steps of the action."""
     body = {"action": f"BULK_ACTION_{action}", "filter": wanted, "from_start": from_start}
+    body["include_children"] = include_children
     dry, steps = [], []
     while not dry or body["page_token"]:
         dry.append(log.ask(count_tasks=body, school_id=school_id).count_tasks)
@@ -20,7 +21,20 @@ def bulk(log, action, *, from_start=False, school_id="", **wanted):
     while not steps or body["page_token"]:
         steps.append(log.do(bulk_update_tasks=body, school_id=school_id).bulk_update)
         body["page_token"] = steps[-1].next_page_token
+    if not from_start:  # that cancels children, which a dry run does not foresee
+        assert skipped(dry) == skipped(steps)
     return sums(dry), steps
+
+
+def offer_result(log, task, result):
+    """Completes as the SDK does; returns the reason of a refusal, or else the empty string."""
+    done = log.held(task, result=result, wait_for_room=True, usage={"cost_micros": 7})
+    body = {"session_id": done.pop("session_id"), "completions": [done]}
+    return log.do(complete_tasks=body).completions.outcomes[0].refusal.reason
+
+
+def skipped(steps):
+    return sum(at.skipped_children for at in steps)
 
 
 def sums(steps):

@@ -8,7 +8,7 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.recovery import MAX_WALL_MS
-from gaia_grpc.state.tasks.pending_index import NUMBER_MASK, TURN_BITS, order_key
+from gaia_grpc.state.tasks.pending_index import order_key
 from gaia_grpc.state.tasks.record import Task
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
@@ -157,5 +157,5 @@ def test_a_key_holds_the_highest_number_after_a_restore() -> None:
     number = MAX_WALL_MS * 1000 + (1 << 40)
     last, first = (Task(each, "grade", b"", "general", 0, 3, 0) for each in (number, 1))
     first.epoch = 1
-    assert order_key(last) >> TURN_BITS & NUMBER_MASK == number
+    assert int.from_bytes(order_key(last)[-8:]) == number
     assert order_key(last) < order_key(first)

@@ -207,5 +207,8 @@ def test_children_belong_to_the_owner_and_school_of_their_parent():
     with log.caller("w1"):
         assert log.refuse(enqueue_child_tasks=log.held(flow, tasks=specs(3))).reason == denied
         log.do(cancel_task={"task_id": child.task_id})
-    counts = [bulk(log, "CANCEL", school_id=at, task_type="a")[0] for at in ("elm", "oak")]
+    counts = [
+        bulk(log, "CANCEL", school_id=at, task_type="a", include_children=True)[0]
+        for at in ("elm", "oak")
+    ]
     assert counts == [(0, 0), (1, 0)]

@@ -31,6 +31,18 @@ def test_all_promises_hold_in_histories_that_reach_each_kind_of_eviction():
 def test_all_promises_hold_in_histories_with_flows():
     happened = sum((play(seed, FlowHistory) for seed in range(2)), Counter())
     assert set(happened) >= {"blocked", "nested", "payload", "completed"}
+    assert set(happened) >= {"skipped", "waited", "revived"}
+
+
+def test_flows_continue_across_an_upgrade():
+    history = FlowHistory(3, level=27, promises={"bound", "resume"})
+    history.run(STEPS // 2)
+    history.restore()
+    history.log.do(raise_feature_level={"level": 28})
+    history.log.promises |= {"children", "one requeue", "paid once", "dry run", "undo", "drain"}
+    history.run(STEPS // 2)
+    history.drain()
+    assert history.log.happened["skipped"]
 
 
 @pytest.mark.long

@@ -88,3 +88,24 @@ def test_level_26_ignores_all_new_fields():
         return seen, log.task(task.task_id), log.tasks().size_bytes()
 
     assert play(dict) == play(lambda **fields: {})
+
+
+@pytest.mark.parametrize("level", [27, 28])
+def test_a_renewal_says_when_running_attempts_have_spent_the_budget(level):
+    log, stops = FlowLog(level=level), level == 28
+    log.do(put_budget={"account": "oak", "cap_micros": 10})
+    ended, first, second, free = (log.begin(account="oak") for _ in range(4))
+
+    def report(task, cost):
+        body = log.held(task, usage={"cost_micros": cost})
+        return log.do(extend_claim=body).tasks.tasks[0].over_budget
+
+    assert not report(ended, 3)
+    log.complete(ended)
+    assert not any([report(first, 2), report(first, 4), report(second, 2)])
+    assert [report(second, 3), report(first, 4), report(free, 0)] == [stops, stops, False]
+    log.fail(first, permanent=True, error_type="BudgetSpent")
+    assert bool(log.open_alerts("budget_spent")) == stops
+    log.do(put_budget={"account": "oak", "cap_micros": 11})
+    assert not report(second, 3)
+    log.check_snapshots()

@@ -3416,8 +3416,11 @@ class TaskResults(_message.Message):
     TASKS_FIELD_NUMBER: _builtins.int
     EXISTING_FIELD_NUMBER: _builtins.int
     REQUEUED_DEPENDENTS_FIELD_NUMBER: _builtins.int
+    REQUEUED_CHILDREN_FIELD_NUMBER: _builtins.int
     requeued_dependents: _builtins.int
     """Number of dependents that were requeued too."""
+    requeued_children: _builtins.int
+    """Number of direct children that are requeued too."""
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Task]:
         """Tasks in the order of the command."""
@@ -3432,10 +3435,11 @@ class TaskResults(_message.Message):
         tasks: _abc.Iterable[_task_pb2.Task] | None = ...,
         existing: _abc.Iterable[_builtins.bool] | None = ...,
         requeued_dependents: _builtins.int = ...,
+        requeued_children: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["existing", b"existing", "requeued_dependents", b"requeued_dependents", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["existing", b"existing", "requeued_children", b"requeued_children", "requeued_dependents", b"requeued_dependents", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

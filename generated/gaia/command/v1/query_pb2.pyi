@@ -1565,6 +1565,7 @@ class TaskCount(_message.Message):
     SKIPPED_FIELD_NUMBER: _builtins.int
     DEPENDENTS_FIELD_NUMBER: _builtins.int
     EXAMPLES_FIELD_NUMBER: _builtins.int
+    SKIPPED_CHILDREN_FIELD_NUMBER: _builtins.int
     count: _builtins.int
     """Matching tasks among those examined."""
     page_token: _builtins.str
@@ -1574,6 +1575,8 @@ class TaskCount(_message.Message):
     skipped: _builtins.int
     """As in BulkUpdateTasksResponse."""
     dependents: _builtins.int
+    """As in BulkUpdateTasksResponse."""
+    skipped_children: _builtins.int
     """As in BulkUpdateTasksResponse."""
     @_builtins.property
     def examples(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Task]:
@@ -1588,10 +1591,11 @@ class TaskCount(_message.Message):
         skipped: _builtins.int = ...,
         dependents: _builtins.int = ...,
         examples: _abc.Iterable[_task_pb2.Task] | None = ...,
+        skipped_children: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "dependents", b"dependents", "examples", b"examples", "next_page_token", b"next_page_token", "page_token", b"page_token", "skipped", b"skipped"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "dependents", b"dependents", "examples", b"examples", "next_page_token", b"next_page_token", "page_token", b"page_token", "skipped", b"skipped", "skipped_children", b"skipped_children"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -378,6 +378,8 @@ class Task(_message.Message):
     PARENT_TASK_ID_FIELD_NUMBER: _builtins.int
     CHILD_COUNT_FIELD_NUMBER: _builtins.int
     OPEN_CHILD_COUNT_FIELD_NUMBER: _builtins.int
+    OUTCOME_USED_FIELD_NUMBER: _builtins.int
+    TOTAL_COST_MICROS_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """Id, assigned by the cluster."""
     task_type: _builtins.str
@@ -421,6 +423,7 @@ class Task(_message.Message):
     over_budget: _builtins.bool
     """The budget of its account has no room for the current claim. Do not run it: fail it for good,
     with the error_type BudgetSpent. A claim with fail_over_budget does that by itself.
+    In the response of ExtendClaim it also says that reported usage has spent the budget.
     """
     school_id: _builtins.str
     """School that its enqueue or its schedule named; set from feature level 27 on. Without one, the
@@ -444,6 +447,14 @@ class Task(_message.Message):
     """Number of its retained children."""
     open_child_count: _builtins.int
     """Number of its children that have not finished. A watch does not report changes of both counts."""
+    outcome_used: _builtins.bool
+    """It has failed or was cancelled, and its flow has continued without its result. A requeue by a
+    filter skips it. Only GetTask and ListTasks set it, from feature level 28 on.
+    """
+    total_cost_micros: _builtins.int
+    """Cost of the task and all its retained descendants, with what running attempts have reported.
+    Only GetTask sets it, and not for a task with over 20,000 descendants.
+    """
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the claim ends unless it is extended."""
@@ -525,10 +536,12 @@ class Task(_message.Message):
         parent_task_id: _builtins.str = ...,
         child_count: _builtins.int = ...,
         open_child_count: _builtins.int = ...,
+        outcome_used: _builtins.bool = ...,
+        total_cost_micros: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "pause", b"pause", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "traceback", b"traceback", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "outcome_used", b"outcome_used", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "total_cost_micros", b"total_cost_micros", "traceback", b"traceback", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1140,6 +1153,7 @@ class CompleteTaskRequest(_message.Message):
     SESSION_ID_FIELD_NUMBER: _builtins.int
     RESULT_FIELD_NUMBER: _builtins.int
     USAGE_FIELD_NUMBER: _builtins.int
+    WAIT_FOR_ROOM_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -1148,6 +1162,11 @@ class CompleteTaskRequest(_message.Message):
     """Session that holds it."""
     result: _builtins.bytes
     """Result; at most 1 MiB."""
+    wait_for_room: _builtins.bool
+    """If the queue has no room for the result, the call fails with QUEUE_FULL. The claim ends without
+    counting an attempt, and the task is delayed by 60 s. Repeat the call within that time: it is
+    accepted until the task is claimed again or ends. Ignored below feature level 28.
+    """
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
         """Usage of this attempt; unset books the session's estimate."""
@@ -1160,10 +1179,11 @@ class CompleteTaskRequest(_message.Message):
         session_id: _builtins.str = ...,
         result: _builtins.bytes = ...,
         usage: _common_pb2.Usage | None = ...,
+        wait_for_room: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "result", b"result", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "result", b"result", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage", "wait_for_room", b"wait_for_room"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1211,12 +1231,15 @@ class Completion(_message.Message):
     CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
     RESULT_FIELD_NUMBER: _builtins.int
     USAGE_FIELD_NUMBER: _builtins.int
+    WAIT_FOR_ROOM_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
     """Token of the claim."""
     result: _builtins.bytes
     """Result; at most 1 MiB."""
+    wait_for_room: _builtins.bool
+    """As in CompleteTaskRequest."""
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
         """Usage of this attempt; unset books the session's estimate."""
@@ -1228,10 +1251,11 @@ class Completion(_message.Message):
         claim_token: _builtins.int = ...,
         result: _builtins.bytes = ...,
         usage: _common_pb2.Usage | None = ...,
+        wait_for_room: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "result", b"result", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "result", b"result", "task_id", b"task_id", "usage", b"usage", "wait_for_room", b"wait_for_room"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1639,12 +1663,15 @@ class RequeueTaskResponse(_message.Message):
     TERM_FIELD_NUMBER: _builtins.int
     APPLIED_INDEX_FIELD_NUMBER: _builtins.int
     REQUEUED_DEPENDENTS_FIELD_NUMBER: _builtins.int
+    REQUEUED_CHILDREN_FIELD_NUMBER: _builtins.int
     term: _builtins.int
     """Term of the log entry."""
     applied_index: _builtins.int
     """Index of the log entry."""
     requeued_dependents: _builtins.int
     """Dependents that were requeued with it."""
+    requeued_children: _builtins.int
+    """Direct children that are requeued with it. It is BLOCKED until they have finished."""
     @_builtins.property
     def task(self) -> Global___Task:
         """The task, without payload and history."""
@@ -1656,10 +1683,11 @@ class RequeueTaskResponse(_message.Message):
         term: _builtins.int = ...,
         applied_index: _builtins.int = ...,
         requeued_dependents: _builtins.int = ...,
+        requeued_children: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["task", b"task"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "requeued_dependents", b"requeued_dependents", "task", b"task", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "requeued_children", b"requeued_children", "requeued_dependents", b"requeued_dependents", "task", b"task", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3341,6 +3369,7 @@ class BulkUpdateTasksRequest(_message.Message):
     PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     FROM_START_FIELD_NUMBER: _builtins.int
+    INCLUDE_CHILDREN_FIELD_NUMBER: _builtins.int
     action: Global___BulkAction.ValueType
     """The action; required."""
     reason: _builtins.str
@@ -3355,6 +3384,8 @@ class BulkUpdateTasksRequest(_message.Message):
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
     from_start: _builtins.bool
     """For a requeue, as in RequeueTask."""
+    include_children: _builtins.bool
+    """Also changes the matching children whose outcome a flow needs or has used."""
     @_builtins.property
     def filter(self) -> Global___TaskFilter:
         """The tasks; it must not be empty."""
@@ -3369,10 +3400,11 @@ class BulkUpdateTasksRequest(_message.Message):
         page_token: _builtins.str = ...,
         request_id: _builtins.str = ...,
         from_start: _builtins.bool = ...,
+        include_children: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["action", b"action", "dry_run", b"dry_run", "filter", b"filter", "from_start", b"from_start", "page_token", b"page_token", "reason", b"reason", "request_id", b"request_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["action", b"action", "dry_run", b"dry_run", "filter", b"filter", "from_start", b"from_start", "include_children", b"include_children", "page_token", b"page_token", "reason", b"reason", "request_id", b"request_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3392,6 +3424,7 @@ class BulkUpdateTasksResponse(_message.Message):
     DEPENDENTS_FIELD_NUMBER: _builtins.int
     EXAMPLES_FIELD_NUMBER: _builtins.int
     CANCEL_ID_FIELD_NUMBER: _builtins.int
+    SKIPPED_CHILDREN_FIELD_NUMBER: _builtins.int
     count: _builtins.int
     """Tasks that were changed; in a dry run, tasks that would be."""
     skipped: _builtins.int
@@ -3404,11 +3437,15 @@ class BulkUpdateTasksResponse(_message.Message):
     """Index of the log entry."""
     dependents: _builtins.int
     """Other tasks that fail because they depend on the cancelled ones, and children that are
-    cancelled or deleted with their parent. A dry run counts all. A step of a cancel counts the
-    direct children and about the first 1,000 dependents; the others follow a moment later.
+    cancelled, requeued or deleted with their parent. A dry run counts all. A step of a cancel or
+    requeue counts the direct children and about the first 1,000 dependents; the others follow.
     """
     cancel_id: _builtins.int
     """Identifies a cancel for TaskFilter.cancel_id; the same in all its steps. From feature level 27."""
+    skipped_children: _builtins.int
+    """Matching children that stay unchanged, because a flow needs or has used their outcome. From
+    feature level 28.
+    """
     @_builtins.property
     def examples(self) -> _containers.RepeatedCompositeFieldContainer[Global___Task]:
         """In a dry run, the first few tasks that would be changed, without their payloads."""
@@ -3424,10 +3461,11 @@ class BulkUpdateTasksResponse(_message.Message):
         dependents: _builtins.int = ...,
         examples: _abc.Iterable[Global___Task] | None = ...,
         cancel_id: _builtins.int = ...,
+        skipped_children: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "cancel_id", b"cancel_id", "count", b"count", "dependents", b"dependents", "examples", b"examples", "next_page_token", b"next_page_token", "skipped", b"skipped", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "cancel_id", b"cancel_id", "count", b"count", "dependents", b"dependents", "examples", b"examples", "next_page_token", b"next_page_token", "skipped", b"skipped", "skipped_children", b"skipped_children", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -318,7 +318,8 @@ class TaskServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def RequeueTask(self, request, context):
-        """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset.
+        """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. A flow
+        first waits for the children that failed it, which are requeued too.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

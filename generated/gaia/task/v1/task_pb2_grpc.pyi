@@ -81,7 +81,9 @@ class TaskServiceStub:
     CancelTask: _grpc.UnaryUnaryMultiCallable[_task_pb2.CancelTaskRequest, _task_pb2.CancelTaskResponse]
     """CancelTask ends a task that is no longer needed, pending or claimed."""
     RequeueTask: _grpc.UnaryUnaryMultiCallable[_task_pb2.RequeueTaskRequest, _task_pb2.RequeueTaskResponse]
-    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset."""
+    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. A flow
+    first waits for the children that failed it, which are requeued too.
+    """
     GetTask: _grpc.UnaryUnaryMultiCallable[_task_pb2.GetTaskRequest, _task_pb2.GetTaskResponse]
     """GetTask reads one task."""
     ListTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ListTasksRequest, _task_pb2.ListTasksResponse]
@@ -207,7 +209,9 @@ class TaskServiceAsyncStub(TaskServiceStub):
     CancelTask: _aio.UnaryUnaryMultiCallable[_task_pb2.CancelTaskRequest, _task_pb2.CancelTaskResponse]  # type: ignore[assignment]
     """CancelTask ends a task that is no longer needed, pending or claimed."""
     RequeueTask: _aio.UnaryUnaryMultiCallable[_task_pb2.RequeueTaskRequest, _task_pb2.RequeueTaskResponse]  # type: ignore[assignment]
-    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset."""
+    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. A flow
+    first waits for the children that failed it, which are requeued too.
+    """
     GetTask: _aio.UnaryUnaryMultiCallable[_task_pb2.GetTaskRequest, _task_pb2.GetTaskResponse]  # type: ignore[assignment]
     """GetTask reads one task."""
     ListTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ListTasksRequest, _task_pb2.ListTasksResponse]  # type: ignore[assignment]
@@ -385,7 +389,9 @@ class TaskServiceServicer:
         request: _task_pb2.RequeueTaskRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_task_pb2.RequeueTaskResponse, _abc.Awaitable[_task_pb2.RequeueTaskResponse]]:
-        """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset."""
+        """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. A flow
+        first waits for the children that failed it, which are requeued too.
+        """
 
     def GetTask(
         self,

@@ -1,0 +1,118 @@
+"""Requeues and filters respect the outcomes that a flow needs or has used."""
+
+import pytest
+
+from gaia_grpc.common.task_parts import MAX_CHILDREN
+from gaia_grpc.state.tasks import dependencies
+from tests.state.snapshot_checks import restored, whole
+from tests.state.tasks.flows import FlowLog, bulk, skipped, sums
+
+STEP = b'{"step":"publish","value":null}\n'
+EVENT = b'{"step":"a#map","value":null,"event":"map"}\n'
+
+
+@pytest.fixture
+def log():
+    log = FlowLog()
+    yield log
+    log.check_snapshots()
+
+
+def fail_map(log, flow, name, count=1):
+    """Returns the flow in its next run."""
+    for index in range(count):
+        log.spawn(flow, 1, idempotency_key=f"{name}/{index}/x", deadline_ms=1)
+    log.suspend(flow)
+    log.advance(5)
+    return log.take("flow")
+
+
+def requeue(log, task):
+    return log.do(requeue_task={"task_id": task.task_id}).tasks.requeued_children
+
+
+@pytest.mark.parametrize(
+    ("line", "error", "states"),
+    [
+        (b"", "", "BLOCKED FAILED FAILED PENDING"),
+        (EVENT, "", "BLOCKED FAILED FAILED PENDING"),
+        (STEP, "", "PENDING FAILED FAILED FAILED"),
+        (STEP, "task t-000000000004 failed", "BLOCKED FAILED FAILED PENDING"),
+        (STEP, "task t-000000000002 failed", "BLOCKED PENDING PENDING FAILED"),
+    ],
+)
+def test_a_requeue_covers_the_failures_that_were_raised_or_not_built_on(log, line, error, states):
+    flow = fail_map(log, fail_map(log, log.begin(), "a", 2), "b")
+    log.do(extend_claim=log.held(flow, checkpoint=line))
+    log.do(fail_task=log.held(flow, permanent=True, error=error))
+    used = [each.outcome_used for each in log.children(flow.task_id).tasks]
+    assert (requeue(log, flow), log.states()) == (used.count(False), states)
+
+
+def test_a_script_may_requeue_a_child_that_has_just_followed_its_flow(log):
+    log.fail(flow := fail_map(log, log.begin(), "a"), permanent=True)
+    requeue(log, flow)
+    requeue(log, log.take("part"))
+    assert log.states() == "BLOCKED CLAIMED"
+    assert log.refuse(requeue_task={"task_id": flow.task_id}).reason == "ILLEGAL_TRANSITION"
+
+
+@pytest.mark.parametrize("per_entry", [1, 200])
+def test_a_filter_requeues_nested_flows_with_their_children(log, monkeypatch, per_entry):
+    monkeypatch.setattr(dependencies, "CHILDREN_PER_ENTRY", per_entry)
+    log.map(log.begin(), 2, task_type="flow")
+    for _ in range(2):
+        log.fail(fail_map(log, log.take("flow"), "a", 2), permanent=True)
+    log.fail(log.take("flow"), permanent=True)
+    dry, steps = bulk(log, "REQUEUE", state="TASK_STATE_FAILED")
+    assert (dry, sums(steps), skipped(steps)) == ((1, 6), (1, 2), 0)
+    for _ in range(10):
+        log.advance(1)
+    assert log.states() == "BLOCKED BLOCKED BLOCKED" + " PENDING" * 4
+
+
+@pytest.mark.uncounted
+def test_ten_thousand_children_are_requeued_in_batches():
+    log, batch = FlowLog(), dependencies.CHILDREN_PER_ENTRY
+    log.map(log.begin(), MAX_CHILDREN, deadline_ms=1)
+    while log.stats().blocked:
+        log.advance(1)
+    log.fail(flow := log.take("flow"), permanent=True)
+    assert requeue(log, flow) == MAX_CHILDREN
+    log.machine = restored(whole(log.machine))
+    for count in range(batch, MAX_CHILDREN + 1, batch):
+        assert (log.stats().pending, log.stats().blocked) == (count, 1)
+        log.advance(1)
+
+
+@pytest.mark.parametrize("action", ["CANCEL", "REQUEUE", "DELETE"])
+def test_a_filter_skips_the_children_of_a_waiting_flow_unless_it_is_told(log, action):
+    log.map(fail_map(log, log.begin(), "a"), 1)
+    dry, steps = bulk(log, action, task_type="part")
+    assert (dry, skipped(steps), log.states()) == ((0, 0), 1, "BLOCKED FAILED PENDING")
+    dry, steps = bulk(log, action, task_type="part", include_children=True)
+    assert dry == sums(steps) == (1, 0)
+
+
+@pytest.mark.parametrize(
+    ("completes", "states"), [(False, "PENDING PENDING"), (True, "COMPLETED CANCELLED")]
+)
+def test_an_undo_restores_a_child_only_while_its_flow_can_read_it(log, completes, states):
+    log.map(log.begin(), 1)
+    _, [step] = bulk(log, "CANCEL", task_type="part", include_children=True)
+    log.advance(5)
+    if completes:
+        log.complete(log.take("flow"))
+    _, steps = bulk(log, "REQUEUE", cancel_id=step.cancel_id)
+    assert (skipped(steps), log.states()) == (completes, states)
+
+
+def test_a_flow_from_before_the_upgrade_gets_its_children_only_after_it():
+    log = FlowLog(level=27)
+    flow = fail_map(log, fail_map(log, log.begin(), "a"), "b")
+    log.fail(flow, permanent=True)
+    assert (requeue(log, flow), log.states()) == (0, "PENDING FAILED FAILED")
+    log.fail(log.take("flow"), permanent=True)
+    log.do(raise_feature_level={"level": 28})
+    assert (requeue(log, flow), log.states()) == (1, "BLOCKED FAILED PENDING")
+    log.check_snapshots()
