@@ -158,8 +158,9 @@ async def _requeue(client: Client, visitor: Visitor, request: Request) -> dict[s
                 return False  # somebody else was quicker
             return True
 
-    done = await asyncio.gather(*map(requeue, failed))
-    return {"requeued": sum(done)}
+    done = await asyncio.gather(*(requeue(each) for each in failed if not each.outcome_used))
+    skipped = len(failed) - len(done)
+    return {"requeued": sum(done)} | ({"skipped_children": skipped} if skipped else {})
 
 
 async def _transfer(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:

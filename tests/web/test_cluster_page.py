@@ -122,6 +122,7 @@ async def test_a_failed_flow_leads_to_the_line_that_raised(site: Site) -> None:
         await expect(page.locator("#children tbody tr")).to_have_count(20)
         await expect(page.locator("#children pre")).to_contain_text(f"--parent {flow}")
         await expect(page.locator(".properties")).to_contain_text("request-id: r-17")
+        await expect(page.locator(".properties")).to_contain_text("Total cost0.25")
         await page.locator("#children a").first.click()
         await expect(page.locator("h1")).to_have_text(f"{child} Failed")
         await expect(page.locator(".traceback")).to_contain_text('return draft["points"]')
@@ -130,7 +131,21 @@ async def test_a_failed_flow_leads_to_the_line_that_raised(site: Site) -> None:
         )
         await expect(page.locator("#output pre")).to_have_text("You wrote: <b>Ice</b> floats")
         await expect(page.locator("#parent")).to_contain_text(f"{flow}mark-classFailed")
+        await expect(page.locator("#checkpoint")).to_have_count(0)
         await check_access(page)
+        await page.locator("#parent a").click()
+        await expect(page.locator("h1")).to_have_text(f"{flow} Failed")
+        # A long error takes all the width that the other columns give up.
+        await page.locator(".history .advice").evaluate("at => at.append(' word'.repeat(200))")
+        lines = await page.locator(".history .session span:not(:empty)").first.evaluate(
+            "at => { const r = new Range(); r.selectNodeContents(at);"
+            " return r.getClientRects().length; }"
+        )
+        assert lines == 1
+        await page.locator(".task header button").click()
+        await expect(page.locator("h1")).to_have_text(f"{flow} Blocked")
+        await expect(page.locator("#children h2")).to_have_text("Children 24 of 25 finished")
+        await site.client.tasks.cancel(flow)
 
 
 async def test_dependencies_and_output_are_shown_as_they_change(site: Site) -> None:

@@ -11,7 +11,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.common.durations import is_same_value
-from gaia_grpc.common.task_parts import read_steps
+from gaia_grpc.common.task_parts import read_entries, read_steps
 from gaia_grpc.errors import (
     InvalidArgumentError,
     NotFoundError,
@@ -30,7 +30,7 @@ MOST_BYTES = 512
 MAX_CHILDREN = 20
 MAX_STEP_CHARACTERS = 200
 CHILD_ORDER = ("TASK_STATE_FAILED", "TASK_STATE_CLAIMED", "TASK_STATE_UNSPECIFIED")
-COLUMNS = ("taskId", "taskType", "state", "retryCount", "updateTime", "lastError")
+COLUMNS = ("taskId", "taskType", "state", "retryCount", "updateTime", "lastError", "outcomeUsed")
 CONTENTS = ("payload", "result", "checkpoint")
 
 
@@ -99,6 +99,8 @@ class TaskFeed(Feed):
                 task = (await self._client.tasks.get(self._task_id)).task
                 contents = {name: readable(getattr(task, name)) for name in CONTENTS}
                 contents["steps"] = readable(b"".join(map(_step_line, read_steps(task.checkpoint))))
+                if read_entries(task.checkpoint):  # the steps show it in a better form
+                    contents["checkpoint"] = readable(b"")
                 task.payload = task.result = task.checkpoint = b""
                 self.put("task", {"": plain(task)})
                 self.put("contents", {"": contents})

@@ -39,7 +39,7 @@ function TaskTable({ socket, go, search }) {
 }
 
 export const stateOf = (task) => (task.state ?? "removed").replace("TASK_STATE_", "").toLowerCase();
-export const mayRequeue = (task) => ["failed", "cancelled"].includes(stateOf(task));
+export const mayRequeue = (task) => ["failed", "cancelled"].includes(stateOf(task)) && !task.outcomeUsed;
 
 export const TaskRows = ({ socket, tasks }) => html`<table>
   <thead><tr><th>${words.task}</th><th>${words.type}</th><th>${words.state}</th><th class="n few">${words.tries}</th><th class="n few">${words.changed}</th><th class="few">${words.lastError}</th><td></td></tr></thead>

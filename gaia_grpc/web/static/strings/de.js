@@ -479,6 +479,8 @@ export const cluster = {
   noError: "Kein Grund angegeben",
   tryAgain: (count) => `${number.format(count)} erneut versuchen`,
   trying: "Versuche…",
+  skippedChildren: (count) => `${plural(count, "Task", "Tasks")} übersprungen, weil der Flow schon weitergelaufen ist.`,
+  outcomeUsed: "Der Flow ist ohne diesen Task weitergelaufen.",
   tried: (count) => `${plural(count, "Task ist", "Tasks sind")} wieder in der Warteschlange.`,
 
   peers: "Peers",
@@ -590,6 +592,7 @@ export const cluster = {
     unblocked: "Nicht mehr blockiert", dependency_failed: "Abhängigkeit fehlgeschlagen",
   },
   facts: {
+    totalCost: "Gesamtkosten",
     progress: "Fortschritt", failures: "Fehlversuche", added: "Eingereiht", deadline: "Frist", priority: "Priorität",
     line: "Fair Key", account: "Konto", key: "Idempotency Key", headers: "Header",
   },

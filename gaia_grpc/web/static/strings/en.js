@@ -494,6 +494,8 @@ export const cluster = {
   noError: "No reason given",
   tryAgain: (count) => `Try ${number.format(count)} again`,
   trying: "Trying…",
+  skippedChildren: (count) => `Skipped ${plural(count, "child task", "child tasks")} whose flow has continued.`,
+  outcomeUsed: "Its flow has continued without it.",
   tried: (count) => `${plural(count, "task is", "tasks are")} in the queue again.`,
 
   peers: "Peers",
@@ -605,6 +607,7 @@ export const cluster = {
     unblocked: "Unblocked", dependency_failed: "Dependency failed",
   },
   facts: {
+    totalCost: "Total cost",
     progress: "Progress", failures: "Failed attempts", added: "Enqueued", deadline: "Deadline", priority: "Priority",
     line: "Fair key", account: "Account", key: "Idempotency key", headers: "Headers",
   },

@@ -480,6 +480,8 @@ export const cluster = {
   noError: "Sin motivo indicado",
   tryAgain: (count) => `Reintentar ${number.format(count)}`,
   trying: "Reintentando…",
+  skippedChildren: (count) => `${plural(count, "tarea omitida", "tareas omitidas")} porque su flujo ya ha continuado.`,
+  outcomeUsed: "Su flujo ha continuado sin ella.",
   tried: (count) => `${plural(count, "tarea está", "tareas están")} de nuevo en la cola.`,
 
   peers: "Nodos",
@@ -591,6 +593,7 @@ export const cluster = {
     unblocked: "Desbloqueada", dependency_failed: "Dependencia fallida",
   },
   facts: {
+    totalCost: "Coste total",
     progress: "Progreso", failures: "Intentos fallidos", added: "Encolada", deadline: "Plazo", priority: "Prioridad",
     line: "Fair key", account: "Cuenta", key: "Idempotency key", headers: "Cabeceras",
   },
