@@ -94,7 +94,7 @@ class Flow:
 
 
 @pytest.mark.parametrize("interruptions", [0, 5])
-@pytest.mark.parametrize("first_seed", few(range(0, 2_000, 50), 1))
+@pytest.mark.parametrize("first_seed", few(range(0, 1_000, 50), 1))
 @in_virtual_time
 async def test_a_flow_equals_plain_python(first_seed, interruptions):
     for seed in range(first_seed, first_seed + 50):

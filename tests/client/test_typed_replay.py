@@ -1,0 +1,213 @@
+"""What a later run of a task sees: after a wait, a failed attempt, or a change of the code."""
+
+import asyncio
+import itertools
+from contextlib import suppress
+
+import pytest
+
+from gaia_grpc.app import App, step
+from gaia_grpc.client import Fail, Pause, Retry, current_job
+from gaia_grpc.client._typed._order import MARGIN_S, UNEXPECTED_CALL_WAIT_S
+from gaia_grpc.common.task_parts import read_steps
+from tests.support.virtual_time import in_virtual_time
+
+
+@App().task("child")
+async def child(_: None) -> None:
+    pass
+
+
+async def wait(name="wait"):
+    await child.map(name, [None])
+
+
+async def attempt(body, store=None):
+    async def function(_: None) -> list | str | None:
+        return await body()
+
+    return await App().flow("flow")(function).local(None, store)
+
+
+async def virtual_duration_s(call):
+    clock = asyncio.get_running_loop().time
+    start_s = clock()
+    await call
+    return round(clock() - start_s, 3)
+
+
+async def echo(text, delay_s=0) -> str:
+    return await asyncio.sleep(delay_s, text)
+
+
+async def throw(error) -> None:
+    raise error
+
+
+@pytest.mark.parametrize("pause_s", [0, 10])
+@in_virtual_time
+async def test_concurrent_branches_get_the_same_numbers_for_their_steps(pause_s):
+    async def body():
+        numbers = map(str, itertools.count())
+
+        async def mark(essay, delay_s, pause_s):
+            await step(next(numbers), echo, "draft", delay_s)
+            await asyncio.sleep(pause_s)
+            return await step(next(numbers), echo, essay, 30)
+
+        marks = await asyncio.gather(mark("A", 20, 0), mark("B", 1, pause_s))
+        await wait()
+        return marks
+
+    assert await attempt(body) == ["A", "B"]
+
+
+@in_virtual_time
+async def test_a_race_keeps_its_only_winner():
+    async def body():
+        tasks = [asyncio.create_task(step(str(at), echo, str(at), at)) for at in (2, 1)]
+        done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        await wait()
+        return [each.result() for each in done]
+
+    assert await attempt(body) == ["1"]
+
+
+@pytest.mark.parametrize("error", [OSError(), Pause(), asyncio.CancelledError()])
+@in_virtual_time
+async def test_failed_steps_run_again_after_an_attempt_that_raised(error):
+    calls, store, sizes = [], {}, set()
+
+    async def best() -> None:
+        calls.append(1)
+        current_job().write("partial")
+        raise LookupError
+
+    async def body():
+        with suppress(LookupError):
+            await step("best", best)
+        await step("cheap", echo, "cheap")
+        await wait()
+        raise error
+
+    for number in (1, 2, 3):
+        with pytest.raises(type(error)):
+            await attempt(body, store)
+        assert (len(calls), store["output"]) == (number, "partial")
+        sizes.add(len(store["checkpoint"]))
+    assert len(sizes) == 1
+    assert [each["step"] for each in read_steps(store["checkpoint"])] == ["cheap"]
+
+
+@pytest.mark.parametrize("names", ["bc", "ac", "xabc", "xbyc", "cba", "xyz"])
+@pytest.mark.parametrize("is_concurrent", [False, True])
+@in_virtual_time
+async def test_changed_code_has_at_most_one_long_wait_and_repeats_no_step(names, is_concurrent):
+    calls, store = [], {}
+
+    async def pay(name) -> str:
+        calls.append(name)
+        return name
+
+    async def body(names):
+        steps = [step(name, pay, name) for name in names]
+        values = await asyncio.gather(*steps) if is_concurrent else [await at for at in steps]
+        assert values == list(names)
+        await wait(names)
+
+    await attempt(lambda: body("abc"), store)
+    limit_s = MARGIN_S + 0.5 if is_concurrent else 0
+    assert await virtual_duration_s(attempt(lambda: body(names), store)) <= limit_s
+    limit_s = UNEXPECTED_CALL_WAIT_S if is_concurrent else 0
+    assert await virtual_duration_s(attempt(lambda: body(names), store)) <= limit_s
+    assert sorted(calls) == sorted({*"abc", *names})
+
+
+@in_virtual_time
+async def test_a_step_that_timed_out_does_so_again_unless_the_timeout_is_gone():
+    store = {}
+
+    async def body(delay_s, timeout_s):
+        text = "late"
+        with suppress(TimeoutError):
+            text = await asyncio.wait_for(step("ask", echo, "answer", delay_s), timeout_s)
+        await wait()
+        return text
+
+    assert await attempt(lambda: body(60, 30), store) == "late"
+    assert await attempt(lambda: body(0, 30), store) == "late"
+    assert await attempt(lambda: body(0, None), store) == "answer"
+
+
+async def test_another_try_of_a_step_reuses_the_steps_inside_it():
+    async def outer(text) -> str:
+        inner = await step("inner", echo, text)
+        return inner if text == "second" else await throw(OSError())
+
+    async def body():
+        with suppress(OSError):
+            await step("outer", outer, "first")
+        return await step("outer", outer, "second")
+
+    assert await attempt(body) == "first"
+
+
+@pytest.mark.parametrize("handle", [lambda: echo("fallback"), lambda: throw(OSError())])
+async def test_a_caught_wait_takes_effect(handle):
+    async def body():
+        try:
+            await wait()
+        except asyncio.CancelledError:
+            return await handle()
+        return "waited"
+
+    assert await attempt(body) == "waited"
+
+
+@pytest.mark.parametrize("is_nested", [False, True])
+@pytest.mark.parametrize(
+    ("mistake", "text"),
+    [
+        (lambda: step("first", echo, ""), "used twice"),
+        (lambda: step("large", echo, "x" * (1 << 20)), "1 MiB"),
+        (lambda: step("wrong", echo, 1), "return annotation"),
+        (lambda: child.handle("t-1").result(), "task.map"),
+    ],
+)
+async def test_a_caught_misuse_fails_the_task_and_stores_no_fallback(mistake, text, is_nested):
+    store = {}
+
+    async def agent() -> str:
+        with suppress(BaseException):
+            await mistake()
+        return "fallback"
+
+    async def body():
+        await step("first", echo, "")
+        return await (step("agent", agent) if is_nested else agent())
+
+    with pytest.raises(Fail, match=text):
+        await attempt(body, store)
+    assert b"fallback" not in store["checkpoint"]
+
+
+@pytest.mark.parametrize("signal", [Fail("no"), Retry(after=5), Pause(after=5)])
+async def test_a_signal_leaves_nested_task_groups(signal):
+    async def in_group(call):
+        async with asyncio.TaskGroup() as group:
+            group.create_task(call)
+
+    with pytest.raises(type(signal)) as raised:
+        await attempt(lambda: in_group(in_group(step("ask", throw, signal))))
+    assert raised.value is signal
+
+
+async def test_a_flow_without_steps_keeps_its_own_checkpoint():
+    async def body():
+        await wait("first")
+        await wait("second")
+        await current_job().checkpoint(current_job().previous_checkpoint + b"x")
+        await wait("third")
+        return current_job().previous_checkpoint.decode()
+
+    assert await attempt(body) == "x"

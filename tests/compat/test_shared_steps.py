@@ -1,0 +1,43 @@
+"""A worker of a release and one of today continue each other's steps."""
+
+import asyncio
+import subprocess
+import sys
+
+import pytest
+
+from gaia_grpc.client import JSON, connect_blocking
+from gaia_grpc.common.task_parts import read_steps
+from gaia_grpc.testing import Cluster, peer_environment
+from tests.compat import shared_task
+from tests.compat.interface import program_of, unpack
+from tests.compat.releases import HERE, releases_with
+from tests.support.patience import PATIENCE_S
+
+pytestmark = pytest.mark.e2e
+
+
+@pytest.mark.parametrize("release", releases_with("flows.tar.xz"))
+def test_a_task_goes_to_a_released_worker_and_back(release, tmp_path):
+    for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
+        unpack(archive, tmp_path)
+
+    def new_worker():
+        return str(asyncio.run(asyncio.wait_for(shared_task.work(address, "new"), PATIENCE_S)))
+
+    def old_worker():
+        command = [sys.executable, "-P", shared_task.__file__, address, "old"]
+        variables = peer_environment({"PYTHONPATH": str(tmp_path)})
+        return subprocess.check_output(command, env=variables, text=True, timeout=PATIENCE_S)
+
+    with Cluster(1) as cluster, connect_blocking(cluster.addresses) as client:
+        [address] = cluster.addresses
+        task = client.tasks.enqueue("shared")
+        for part, work in enumerate((new_worker, old_worker, new_worker)):
+            assert work().strip() == str([f"draft {part}", f"notes {part}"])
+            if work is old_worker and release == "0.7.0":
+                steps = read_steps(client.tasks.get(task).task.checkpoint)
+                assert steps[-1] == {"step": "stop 1", "value": None}
+        task = client.tasks.wait(task, timeout=PATIENCE_S)
+    assert JSON.decode(task.result) == ["new", "new", "old", "old", "new", "new"]
+    assert task.retry_count == 0
