@@ -1,4 +1,4 @@
-"""A caller and two workers of typed tasks, with steps and nested flows."""
+"""A caller and two workers of typed tasks, with steps, nested flows and random programs."""
 
 import asyncio
 from collections import Counter
@@ -10,11 +10,14 @@ from gaia_grpc.client import JSON, Fail, Retry, Worker, current_job
 from tests.chaos.queue_controls import retried
 from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import SCHOOLS, until
+from tests.support.random_programs import LEAVES, Program
 
 PROGRESS = "flow makes progress"
 OPTIONS = {"max_retries": 100}
 UNREADABLE = "?"
 """The task of an essay that ends with it fails."""
+UNTIMED_PARTS = [each for each in LEAVES if each != "in_time"]
+"""During a fault, storing a step may take longer than any timeout around it."""
 
 
 class Flows:
@@ -24,9 +27,11 @@ class Flows:
         self._essay = app.task(PREFIX + "essay")(self._grade_essay)
         self._class = app.flow(PREFIX + "class")(self._grade_class)
         self._school = app.flow(PREFIX + "school")(self._grade_school)
+        self._shout = app.task(PREFIX + "shout")(self._to_upper_case)
         self._last_run, self._first_finish = Counter(), {}
         """Claim tokens by step. An attempt that has lost its claim may run any step."""
         self._events = set()
+        self._seed = self._draw.random()
         self._caller = world.add_user("flow-app", self._call())
         for name in ("flows-1", "flows-2"):
             world.add_user(name, self._work(name))
@@ -39,6 +44,7 @@ class Flows:
                 if world.is_stopping:
                     return
                 essays = [f"e{number}-{at}{draw.choice('...' + UNREADABLE)}" for at in range(3)]
+                plain = asyncio.create_task(self._program(essays[0]).run())
                 spec = self._school.spec(essays, idempotency_key=f"flow-{number}", **OPTIONS)
                 spec.delay.seconds = 2  # so that the queue may fill up before it starts children
                 world.announce()
@@ -46,6 +52,7 @@ class Flows:
                     [task] = (await retried(partial(client.tasks.enqueue_batch, [spec]))).tasks
                     marks = await retried(partial(client.tasks.result, task, codec=JSON))
                 expected = [at if at.endswith(UNREADABLE) else at.upper() for at in essays]
+                expected.append(repr(await plain))
                 world.expect(marks == expected, f"{essays} have the results {marks}")
                 world.timeline.counts["finished flows"] += 1
 
@@ -62,11 +69,11 @@ class Flows:
 
     async def _grade_school(self, essays: list[str]) -> list[str]:
         self._note_run()
-        await self._step("plan", essays[0])
+        plan = await self._run_program(essays[0])
         first, [last] = await asyncio.gather(
             self._grade_class(essays[:2]), self._class.map("classes", [essays[2:]], **OPTIONS)
         )
-        return first + last
+        return [*first, *last, repr(plan)]
 
     async def _grade_class(self, essays: list[str]) -> list[str]:
         self._note_run()
@@ -82,20 +89,41 @@ class Flows:
             raise Fail(essay)
         return mark
 
+    async def _to_upper_case(self, text: str) -> str:
+        self._note_run()
+        return text.upper()
+
+    def _program(self, name):
+        return Program((self._seed, name), depth=2, leaves=UNTIMED_PARTS)
+
+    async def _run_program(self, name):
+        program = self._program(name)
+        program.step, program.map = step, partial(self._shout.map, **OPTIONS)
+        program.on_call = lambda key: self._note_call(f"{key} of {name}")
+        program.on_outcome = lambda key: self._note_outcome(f"{key} of {name}")
+        return await program.run()
+
     async def _step(self, name, text):
-        key, token = f"{name} of {text}", current_job().claim_token
+        key = f"{name} of {text}"
 
         async def ask_model() -> str:
-            self._last_run[key] = max(self._last_run[key], token)
+            self._note_call(key)
             await asyncio.sleep(self._draw.uniform(0, 2))
             return text.upper()
 
         value = await step(name, ask_model)
+        self._note_outcome(key)
+        return value
+
+    def _note_call(self, key):
+        self._last_run[key] = max(self._last_run[key], current_job().claim_token)
+
+    def _note_outcome(self, key):
+        token = current_job().claim_token
         first = self._first_finish[key] = min(self._first_finish.get(key, token), token)
         self._world.expect(self._last_run[key] <= first, f"the finished step {key} ran again")
         self._world.timeline.counts["reused steps"] += token > first
         self._note_progress(key)
-        return value
 
     def _note_run(self):
         task = current_job().task
