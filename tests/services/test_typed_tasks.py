@@ -3,7 +3,7 @@
 import asyncio
 import functools
 from collections import Counter
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
 
 import pytest
@@ -237,3 +237,24 @@ async def test_a_bad_schedule_is_named_and_that_of_another_owner_stops_no_worker
     rig.client.schedules.put = deny
     await rig.app.register(Worker(rig.client, name="w"))
     assert "schedule 'nightly' is unchanged" in caplog.text
+
+
+@pytest.mark.parametrize("is_nested", [False, True])
+async def test_a_spent_budget_stops_the_next_step_and_a_requeue_continues_there(rig, is_nested):
+    async def turns() -> None:
+        for name in "abcd":
+            with suppress(Exception):
+                await step(name, rig.ask, name)
+
+    @rig.app.task("agent")
+    async def agent(_: None) -> None:
+        await (step("turns", turns) if is_nested else turns())
+
+    await rig.client.budgets.put("north", cap=0.4)
+    async with rig.worker(estimate=Usage(cost=0.01)):
+        task = await rig.run(agent, None, account="north")
+        assert (task.last_error_type, rig.calls) == ("BudgetSpent", Counter("ab"))
+        await rig.client.budgets.put("north", cap=2)
+        await rig.tasks.requeue(task)
+        task = await rig.wait(task)
+    assert (task.state, rig.calls) == (task_pb2.TASK_STATE_COMPLETED, Counter("abcd"))

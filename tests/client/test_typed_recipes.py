@@ -1,0 +1,51 @@
+"""The recipes of the guide, as they are printed."""
+
+import re
+from pathlib import Path
+from types import ModuleType
+
+import pytest
+
+from gaia_grpc.client import Client, Worker
+from gaia_grpc.testing import Cluster
+from tests.support.patience import PATIENCE_S
+
+httpx = pytest.importorskip("httpx")
+pytest.importorskip("openai")
+
+GUIDE = Path(__file__).parents[2] / "docs/workers/typed-tasks.md"
+
+
+@pytest.fixture
+def recipes(monkeypatch):
+    monkeypatch.setenv("OPENAI_BASE_URL", "http://127.0.0.1:1/v1")
+    monkeypatch.setenv("OPENAI_API_KEY", "dummy")
+    [code] = re.findall(r"(?s)## Recipes\s+```python(.*?)```", GUIDE.read_text(encoding="utf-8"))
+    module = ModuleType("recipes")
+    exec(code, vars(module))
+    return module
+
+
+async def test_a_model_call_is_retried_within_one_attempt_and_then_stored(recipes):
+    statuses, store = [], {}
+
+    def respond(request):
+        statuses.append(200 if statuses else 503)
+        choice = {"index": 0, "message": {"role": "assistant", "content": "It floats."}}
+        return httpx.Response(statuses[-1], json={"id": "1", "choices": [choice]})
+
+    async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as provider:
+        recipes.client = recipes.client.with_options(http_client=provider)
+        for _ in range(2):
+            assert await recipes.answer.local("Does ice sink?", store) == "It floats."
+    assert statuses == [503, 200]
+
+
+@pytest.mark.e2e
+async def test_a_flow_sleeps_without_its_worker(recipes):
+    async with Cluster(1) as cluster, Client.connect(cluster.addresses) as client:
+        await recipes.app.register(worker := Worker(client, name="w", concurrency=1))
+        async with worker:
+            long, short = [await recipes.remind.enqueue(seconds) for seconds in (86_400, 0.1)]
+            assert await short.result(timeout=PATIENCE_S) == "Your essay is due."
+        assert "1 of its children" in (await client.tasks.explain(long.task_id)).explanation
