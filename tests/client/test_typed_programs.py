@@ -57,7 +57,8 @@ class Flow:
             seen = list(program.seen)
             is_new = f'"{name}"'.encode() not in self._store["checkpoint"]
             value = await step(name, function, *arguments)
-            if is_new:
+            # An inner step may begin during a stop, when what the function sees no longer counts.
+            if is_new and "/" not in name:
                 self.orders.append(seen)
             return value
 
