@@ -11,7 +11,13 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, step
 from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, new_task
-from gaia_grpc.errors import ConfigError, PermissionDeniedError, TaskCancelledError, TaskFailedError
+from gaia_grpc.errors import (
+    ConfigError,
+    PermissionDeniedError,
+    ResourceExhaustedError,
+    TaskCancelledError,
+    TaskFailedError,
+)
 from tests.support.served_peer import TIMEOUT_S, eventually
 
 
@@ -258,3 +264,22 @@ async def test_a_spent_budget_stops_the_next_step_and_a_requeue_continues_there(
         await rig.tasks.requeue(task)
         task = await rig.wait(task)
     assert (task.state, rig.calls) == (task_pb2.TASK_STATE_COMPLETED, Counter("abcd"))
+
+
+async def test_a_step_that_finds_no_room_waits_and_is_not_paid_again(rig, monkeypatch):
+    extend, refusals = rig.tasks.extend, [ResourceExhaustedError("the queue is full")] * 2
+
+    async def extend_if_there_is_room(*arguments, **options):
+        if refusals:
+            raise refusals.pop()
+        return await extend(*arguments, **options)
+
+    @rig.app.task("grade")
+    async def grade(text: str) -> Essay:
+        return await step("draft", rig.ask, text)
+
+    monkeypatch.setattr("gaia_grpc.client.held_claim.FULL_QUEUE_RETRY_S", 0)
+    rig.tasks.extend = extend_if_there_is_room
+    async with rig.worker():
+        task = await rig.run(grade, "ice")
+    assert (task.result, rig.calls, refusals) == (b'{"text":"ICE"}', {"ice": 1}, [])
