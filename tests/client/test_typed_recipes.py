@@ -17,9 +17,7 @@ GUIDE = Path(__file__).parents[2] / "docs/workers/typed-tasks.md"
 
 
 @pytest.fixture
-def recipes(monkeypatch):
-    monkeypatch.setenv("OPENAI_BASE_URL", "http://127.0.0.1:1/v1")
-    monkeypatch.setenv("OPENAI_API_KEY", "dummy")
+def recipes():
     [code] = re.findall(r"(?s)## Recipes\s+```python(.*?)```", GUIDE.read_text(encoding="utf-8"))
     module = ModuleType("recipes")
     exec(code, vars(module))
