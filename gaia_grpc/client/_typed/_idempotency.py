@@ -13,7 +13,7 @@ def ignore_dict_order(spec: NewTask) -> NewTask:
     if spec.idempotency_key:
         with_sorted_keys = JSON.encode(JSON.decode(spec.payload))
         if with_sorted_keys != spec.payload:
-            spec.payload = with_sorted_keys
+            spec.payload, spec.ordered_payload = with_sorted_keys, spec.payload
     return spec
 
 

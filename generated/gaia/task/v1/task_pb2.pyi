@@ -635,6 +635,7 @@ class NewTask(_message.Message):
     FAIR_KEY_FIELD_NUMBER: _builtins.int
     ACCOUNT_FIELD_NUMBER: _builtins.int
     HEADERS_FIELD_NUMBER: _builtins.int
+    ORDERED_PAYLOAD_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """Type of work; required."""
     payload: _builtins.bytes
@@ -656,6 +657,10 @@ class NewTask(_message.Message):
     account: _builtins.str
     """Account whose budget pays, usually a school. A call that names a school may name only that
     school, and is charged to it anyway if it has a budget.
+    """
+    ordered_payload: _builtins.bytes
+    """With an idempotency_key, the task gets this payload if it is set, and the key compares
+    `payload`: the same JSON with sorted keys. Peers up to 0.7.0 ignore it.
     """
     @_builtins.property
     def delay(self) -> _duration_pb2.Duration:
@@ -692,10 +697,11 @@ class NewTask(_message.Message):
         fair_key: _builtins.str = ...,
         account: _builtins.str = ...,
         headers: _abc.Iterable[Global___TaskHeader] | None = ...,
+        ordered_payload: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "deadline", b"deadline", "delay", b"delay", "max_retries", b"max_retries"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "ordered_payload", b"ordered_payload", "payload", b"payload", "priority", b"priority", "task_type", b"task_type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__max_retries: _TypeAlias = _typing.Literal["max_retries"]  # noqa: Y015
     _WhichOneofArgType__max_retries: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries"]  # noqa: Y015
@@ -722,6 +728,7 @@ class EnqueueTaskRequest(_message.Message):
     ACCOUNT_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     HEADERS_FIELD_NUMBER: _builtins.int
+    ORDERED_PAYLOAD_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
     """Type of work; required."""
     payload: _builtins.bytes
@@ -746,6 +753,10 @@ class EnqueueTaskRequest(_message.Message):
     """
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    ordered_payload: _builtins.bytes
+    """With an idempotency_key, the task gets this payload if it is set, and the key compares
+    `payload`: the same JSON with sorted keys. Peers up to 0.7.0 ignore it.
+    """
     @_builtins.property
     def delay(self) -> _duration_pb2.Duration:
         """Log time before the task may be claimed; at most 30 days, and shorter than the deadline."""
@@ -782,10 +793,11 @@ class EnqueueTaskRequest(_message.Message):
         account: _builtins.str = ...,
         request_id: _builtins.str = ...,
         headers: _abc.Iterable[Global___TaskHeader] | None = ...,
+        ordered_payload: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "deadline", b"deadline", "delay", b"delay", "max_retries", b"max_retries"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "payload", b"payload", "priority", b"priority", "request_id", b"request_id", "task_type", b"task_type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries", "account", b"account", "affinity", b"affinity", "deadline", b"deadline", "delay", b"delay", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "idempotency_key", b"idempotency_key", "max_retries", b"max_retries", "ordered_payload", b"ordered_payload", "payload", b"payload", "priority", b"priority", "request_id", b"request_id", "task_type", b"task_type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__max_retries: _TypeAlias = _typing.Literal["max_retries"]  # noqa: Y015
     _WhichOneofArgType__max_retries: _TypeAlias = _typing.Literal["_max_retries", b"_max_retries"]  # noqa: Y015
