@@ -42,11 +42,13 @@ class RawClient:
     async def attempt(self, peer, rpc, timeout_s, metadata=(), /, **fields):
         """Raises the SDK's errors."""
         began_s, world = KERNEL.now, self._world
+        is_connected = self._channels[peer].get_state() is grpc.ChannelConnectivity.READY
+        needed_s = world.plan.call_s + (0 if is_connected else world.plan.lookup_s)
         try:
             response = await (call := self.start(peer, rpc, timeout_s, metadata, **fields))
         except grpc.aio.AioRpcError as status:
             error = to_gaia_error(status)
-            had_time = began_s >= world.progress.quiet_since_s and timeout_s > world.plan.call_s
+            had_time = began_s >= world.progress.quiet_since_s and timeout_s > needed_s
             # A plain channel may still wait for its next attempt to connect.
             if had_time and isinstance(error, TRANSIENT) and error.instance_reason != UNREACHABLE:
                 world.timeline.fail(f"{rpc} at {peer.name} fails without a fault: {error}")
