@@ -16,6 +16,7 @@ from openai.types.chat import ChatCompletion, ParsedChatCompletion
 from pydantic import BaseModel
 
 from gaia_grpc.app import App, step
+from gaia_grpc.client._typed._step_errors import load_error, store_error
 from gaia_grpc.client._typed._step_values import StepCodec
 
 # The SDKs cause these warnings themselves, in `parse` and `to_dict`.
@@ -161,8 +162,16 @@ async def test_a_flow_catches_the_same_error_after_a_wait(name, sdk):
         except sdk.RateLimitError as error:
             wait = error.response.headers.get("Retry-After")
             seen.append((error.status_code, wait, error.request_id, error.body, repr(error)))
+            seen[-1] += (type(error), error.response.text, error.response.json())
         await child.map("wait", [None])
 
     await flow.local(None, store)
     assert (seen[1], seen[1][:3], provider.calls) == (seen[0], (429, "7", "r"), 1)
     assert b"dummy" not in store["checkpoint"]
+
+
+async def test_the_error_for_a_truncated_response_keeps_its_completion():
+    choice = {"finish_reason": "length", "message": {"content": "word " * 4_000}}
+    with pytest.raises(openai.LengthFinishReasonError) as raised:
+        await Provider({"choices": [choice], "usage": {"total_tokens": 9}}).parse()
+    assert load_error(store_error(raised.value)).completion == raised.value.completion

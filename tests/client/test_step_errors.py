@@ -4,12 +4,15 @@ import json
 import subprocess
 import sys
 from dataclasses import dataclass
+from enum import Enum
 from http import HTTPStatus
 from types import ModuleType
 from urllib.error import HTTPError
 
+import httpx2
 import pydantic
 import pytest
+from pydantic_core import PydanticCustomError
 
 from gaia_grpc.client import Fail, Retry
 from gaia_grpc.client._typed._step_errors import load_error, store_error
@@ -115,3 +118,56 @@ def test_only_a_loaded_exception_is_selected_and_otherwise_its_base(name, monkey
     assert name in caplog.text
     assert not asked
     assert "this" not in sys.modules
+
+
+class Level(Enum):
+    LOW = "low"
+
+
+class RefusedError(Exception):
+    status: HTTPStatus
+
+    def __init__(self, level: Level | None):
+        self.level, self.status = level, HTTPStatus.GONE
+
+
+def test_an_enum_is_restored_by_its_annotation():
+    loaded = stored_and_loaded(RefusedError(Level.LOW))
+    assert (loaded.level, loaded.status.name) == (Level.LOW, "GONE")
+
+
+def test_a_response_or_model_brings_no_credentials_and_is_bounded():
+    error = ValueError()
+    error.response = httpx2.Response(400, json={"api_key": "dummy", "code": 1})
+    error.settings = pydantic.create_model("Settings", api_key=(str, "dummy"))()
+    error.essay = pydantic.RootModel[str]("dummy" * 10_000)
+    assert "dummy" not in json.dumps(store_error(error))
+    assert stored_and_loaded(error).response.json() == {"code": 1}
+
+
+@pytest.mark.parametrize("content", [b"x" * 9_000, [b"unread"]], ids=["long", "unread"])
+def test_a_response_without_its_text_says_that_it_is_a_copy(content):
+    error = ValueError()
+    error.response = httpx2.Response(400, content=content)
+    with pytest.raises(AttributeError, match=r"'text'.*stored copy"):
+        stored_and_loaded(error).response.json()
+
+
+class Grade(pydantic.BaseModel):
+    score: int = pydantic.Field(gt=0)
+    notes: list[str] = []
+
+    @pydantic.field_validator("notes")
+    @classmethod
+    def refuse(cls, notes):
+        raise PydanticCustomError("own", "has {n}", {"n": 1}) if notes else ValueError("empty")
+
+
+@pytest.mark.parametrize(
+    "value", ["{", "{}", '{"score":0,"notes":1}', {"notes": 1}, {"notes": []}, {"notes": ["a"]}]
+)
+def test_a_validation_error_keeps_its_problems(value):
+    validate = Grade.model_validate_json if isinstance(value, str) else Grade.model_validate
+    loaded = stored_and_loaded(error := raised_by(validate, value))
+    assert (repr(loaded.errors()), loaded.json()) == (repr(error.errors()), error.json())
+    assert (type(loaded), str(loaded)) == (type(error), str(error))

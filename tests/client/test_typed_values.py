@@ -188,6 +188,12 @@ def test_a_step_keeps_what_an_argument_loses(hint, value, named):
     assert (received, received.model_fields_set, warnings) == (value, value.model_fields_set, [])
 
 
+def test_the_warning_for_an_unset_field_says_when_it_matters():
+    _, [warning] = send(as_argument, *model(str | None, None))
+    assert "only if the receiver uses exclude_unset" in warning
+    assert "unchanged" not in warning
+
+
 def test_json_that_only_another_program_can_read_is_sent_with_a_warning():
     kind, value = model(int, Field(serialization_alias="f"), field=1)
     data, [warning] = send(lambda hint, each: _codec.TypedCodec(hint).encode(each), kind, value)

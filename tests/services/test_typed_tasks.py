@@ -266,6 +266,48 @@ async def test_a_spent_budget_stops_the_next_step_and_a_requeue_continues_there(
     assert (task.state, rig.calls) == (task_pb2.TASK_STATE_COMPLETED, Counter("abcd"))
 
 
+@pytest.mark.parametrize(("estimate", "paid"), [(None, 5), (Usage(cost=0.01), 2)])
+async def test_only_an_estimate_stops_the_first_paid_step_of_an_attempt(rig, estimate, paid):
+    @rig.app.task("agent")
+    async def agent(_: None) -> None:
+        for name in "abc":
+            await step(name, rig.ask, name)
+
+    await rig.client.budgets.put("north", cap=0.4)
+    async with rig.worker(estimate=estimate):
+        for _ in range(4):
+            assert (await rig.run(agent, None, account="north")).last_error_type == "BudgetSpent"
+    assert rig.calls.total() == paid
+
+
+@pytest.mark.parametrize(("names_child", "result"), [(True, b'"fallback"'), (False, b'"best"')])
+async def test_one_requeue_revives_a_flow_whose_child_got_a_fallback(rig, names_child, result):
+    is_broken = True
+
+    async def echo(text: str) -> str:
+        if is_broken:
+            raise Fail("broken")
+        return text
+
+    child = rig.app.task("child")(echo)
+
+    @rig.app.flow("flow")
+    async def flow(_: None) -> str:
+        text = "fallback"
+        with suppress(Fail):
+            text = await step("ask", echo, "best")
+        [outcome] = await child.map("publish", [text])
+        if isinstance(outcome, Exception):
+            raise outcome if names_child else Fail("not published")
+        return outcome
+
+    async with rig.worker():
+        task = await rig.run(flow, None)
+        is_broken = False
+        await rig.tasks.requeue(task)
+        assert (await rig.wait(task)).result == result
+
+
 async def test_a_step_that_finds_no_room_waits_and_is_not_paid_again(rig, monkeypatch):
     extend, refusals = rig.tasks.extend, [ResourceExhaustedError("the queue is full")] * 2
 

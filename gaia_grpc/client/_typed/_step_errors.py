@@ -1,30 +1,41 @@
 """Stores the error of a step, so that a later run of the function can catch it again.
 
 A stored error has its `classes` (its own, then the bases) and its `message`. Its `args` and
-`attributes` are Python literals, which unlike JSON keep tuples and bytes.
+`attributes` are Python literals, which unlike JSON keep tuples and bytes. Other attributes are in
+`models` (JSON and layout) or `enums` (the value). The `inputs`, `contexts` and `causes` of a
+`ValidationError` have the index of their problem as a key.
 """
 
 from __future__ import annotations
 
 import ast
+import json
 import math
 import re
 from contextlib import suppress
 from dataclasses import astuple
-from types import MemberDescriptorType, SimpleNamespace
+from enum import Enum
+from types import MemberDescriptorType
 from typing import Any
 
-from pydantic import ValidationError
-from pydantic_core import PydanticCustomError
+from pydantic import BaseModel, ValidationError
 
 from gaia_grpc.client._typed._classes import class_name, loaded_classes
+from gaia_grpc.client._typed._error_parts import (
+    Problem,
+    StoredResponse,
+    annotated_enum,
+    validation_error,
+)
+from gaia_grpc.client._typed._models import Models
 from gaia_grpc.client.attempts import LOG
 from gaia_grpc.errors import FieldViolation, GaiaError
 
 MAX_TEXT_CHARACTERS = 8_192
-"""Of a message, and of each attribute."""
+"""Of a message, and of each attribute that is not a model."""
 MAX_ERROR_CHARACTERS = 32_768
 """Of all texts of an error, including the members of a group."""
+SHORT_TEXT_CHARACTERS = 200
 MAX_GROUP_MEMBERS = 100
 RETRY_HEADERS = ("retry-after", "retry-after-ms")
 _SECRET_NAME = re.compile(
@@ -36,6 +47,26 @@ _SECRET_NAME = re.compile(
 def store_error(error: Exception) -> dict[str, Any]:
     """Returns JSON of a bounded size."""
     return _ErrorWriter().store(error)
+
+
+def shorten_error(stored: dict[str, Any]) -> dict[str, Any]:
+    """Keeps the classes, the start of the message, and short attributes such as `status_code`."""
+    short = _short_texts(stored)
+    short.update(classes=stored["classes"], message=stored["message"][:SHORT_TEXT_CHARACTERS])
+    short.update(
+        {key: _short_texts(stored[key]) for key in ("attributes", "enums") if key in stored}
+    )
+    if "members" in stored:
+        short["members"] = [shorten_error(each) for each in stored["members"]]
+    return short
+
+
+def _short_texts(values: dict[str, Any]) -> dict[str, Any]:
+    return {
+        name: value
+        for name, value in values.items()
+        if isinstance(value, str) and len(value) <= SHORT_TEXT_CHARACTERS
+    }
 
 
 class _ErrorWriter:
@@ -51,15 +82,50 @@ class _ErrorWriter:
         message = error.message if isinstance(error, ExceptionGroup) else _message(error) or ""
         message = message[: min(MAX_TEXT_CHARACTERS, self._characters_left)]
         self._characters_left -= len(message)
+        attributes = _attributes(error)
         stored: dict[str, Any] = {
             "classes": list(dict.fromkeys(map(class_name, kinds))),
             "message": message,
-            "attributes": self._literals(_attributes(error)),
+            "attributes": self._literals(attributes),
             **self._literals(_details(error)),
         }
         if isinstance(error, ExceptionGroup):
             stored["members"] = self._members(error)
-        return stored
+        enums = self._literals(_enum_values(type(error), attributes))
+        parts: dict[str, Any] = {"enums": enums, "models": self._models(attributes)}
+        if isinstance(error, ValidationError) and "problems" in stored:
+            parts.update(self._problem_parts(error))
+        return stored | {key: part for key, part in parts.items() if part}
+
+    def _models(self, attributes: dict[str, Any]) -> dict[str, str]:
+        """Returns the models that fit and have no secret."""
+        kept = {}
+        for name, value in attributes.items():
+            if isinstance(value, BaseModel):
+                with suppress(Exception):  # a serializer may raise anything
+                    plain, layout = Models(()).describe(value, None)
+                    text = json.dumps([plain, layout], ensure_ascii=False, separators=(",", ":"))
+                    if len(text) <= self._characters_left and _simple(plain) == plain:
+                        kept[name] = text
+                        self._characters_left -= len(text)
+        return kept
+
+    def _problem_parts(self, error: ValidationError) -> dict[str, Any]:
+        inputs, contexts, causes = {}, {}, {}
+        for index, problem in enumerate(error.errors()):
+            key, context = str(index), dict(problem.get("ctx", {}))
+            if isinstance(context.get("error"), Exception):
+                causes[key] = self.store(context.pop("error"))
+            if context:
+                contexts[key] = context
+            is_secret = any(_SECRET_NAME.search(str(each)) for each in problem["loc"])
+            if not is_secret:
+                inputs[key] = problem["input"]
+        return {
+            "causes": causes,
+            "contexts": self._literals(contexts),
+            "inputs": self._literals(inputs),
+        }
 
     def _members(self, group: ExceptionGroup[Exception]) -> list[dict[str, Any]]:
         """Beyond the limit, keeps one member of each class, which `except*` needs."""
@@ -106,15 +172,38 @@ def _is_stored_attribute(name: str) -> bool:
     return name == "__notes__" or not (name.startswith("__") or _SECRET_NAME.search(name))
 
 
+def _enum_values(kind: type[Exception], attributes: dict[str, Any]) -> dict[str, Any]:
+    values = {}
+    for name, member in attributes.items():
+        with suppress(Exception):  # evaluating an annotation may raise anything
+            if isinstance(member, Enum) and type(member) is annotated_enum(kind, name):
+                values[name] = member.value
+    return values
+
+
+def _response_text(response: Any) -> str | None:
+    """Returns the text without secret keys, if it has arrived and is not too long."""
+    if getattr(response, "_content", None) is False:  # `requests` would now read its stream
+        return None
+    if not isinstance(text := response.text, str) or len(text) > MAX_TEXT_CHARACTERS:
+        return None
+    try:
+        body = json.loads(text)
+    except ValueError:
+        return text
+    return text if _simple(body) == body else json.dumps(_simple(body))
+
+
 def _details(error: Exception) -> dict[str, Any]:
     """Returns what handlers often read, although it is not a simple attribute."""
     details: dict[str, Any] = {}
     if [*map(type, error.args)] != [str] or error.args[0] != _message(error):
         details["args"] = error.args
-    with suppress(KeyError, AttributeError, TypeError):
+    with suppress(Exception):  # each HTTP client has its own error for an unread response
         response = vars(error)["response"]
         headers = [(key, response.headers[key]) for key in RETRY_HEADERS if key in response.headers]
         details["response"] = (response.status_code, headers)
+        details["response_text"] = _response_text(response)
     if isinstance(error, ValidationError):
         details["title"] = error.title
         details["problems"] = [(each["type"], each["msg"], each["loc"]) for each in error.errors()]
@@ -164,7 +253,9 @@ def _restore(kind: type[Exception], stored: dict[str, Any]) -> Exception:
     attributes = {name: ast.literal_eval(text) for name, text in stored["attributes"].items()}
     if "response" in stored:
         status_code, headers = ast.literal_eval(stored["response"])
-        attributes["response"] = SimpleNamespace(status_code=status_code, headers=_Headers(headers))
+        text = ast.literal_eval(stored.get("response_text", "None"))
+        attributes["response"] = StoredResponse(status_code, headers, text)
+    attributes.update(_load_objects(kind, stored))
     if "violations" in stored:
         violations = ast.literal_eval(stored["violations"])
         attributes["violations"] = tuple(FieldViolation(*each) for each in violations)
@@ -178,17 +269,39 @@ def _restore(kind: type[Exception], stored: dict[str, Any]) -> Exception:
     return error
 
 
+def _load_objects(kind: type[Exception], stored: dict[str, Any]) -> dict[str, Any]:
+    """Leaves out the models and enums whose classes are not loaded, or have changed."""
+    objects = {}
+    for name, text in stored.get("models", {}).items():
+        with suppress(Exception):
+            objects[name] = Models(()).restore(*json.loads(text))
+    for name, text in stored.get("enums", {}).items():
+        with suppress(Exception):
+            if enum := annotated_enum(kind, name):
+                objects[name] = enum(ast.literal_eval(text))
+    return objects
+
+
+def _load_problems(stored: dict[str, Any]) -> list[Problem]:
+    inputs, contexts, causes = (stored.get(key, {}) for key in ("inputs", "contexts", "causes"))
+    problems = []
+    for index, (code, text, location) in enumerate(ast.literal_eval(stored.get("problems", "[]"))):
+        context = ast.literal_eval(contexts.get(key := str(index), "{}"))
+        if key in causes:
+            context["error"] = load_error(causes[key])
+        value = ast.literal_eval(inputs.get(key, "None"))
+        problems.append(Problem(code, text, location, value, context))
+    return problems
+
+
 def _create(kind: type[Exception], stored: dict[str, Any]) -> Exception:
     """Does not call the class, which may need objects such as an HTTP request."""
     if issubclass(kind, ExceptionGroup):
         members = [load_error(each) for each in stored["members"]]
         return ExceptionGroup.__new__(kind, stored["message"], members)
     if issubclass(kind, ValidationError):
-        problems: list[Any] = [
-            {"type": PydanticCustomError(code, text), "loc": location, "input": None}
-            for code, text, location in ast.literal_eval(stored.get("problems", "[]"))
-        ]
-        return kind.from_exception_data(ast.literal_eval(stored.get("title", "''")), problems)
+        title = ast.literal_eval(stored.get("title", "''"))
+        return validation_error(kind, title, _load_problems(stored))
     try:
         error = kind.__new__(kind)
     except TypeError:
@@ -207,16 +320,3 @@ def _with_stored_message(kind: type[Exception]) -> type[Exception]:
     """Returns a subclass of the same name, for a class whose `__str__` needs what is not stored."""
     names = {"__module__": kind.__module__, "__qualname__": kind.__qualname__}
     return type(kind.__name__, (kind, _StoredMessage), {**names, "__str__": _StoredMessage.__str__})
-
-
-class _Headers(dict[str, str]):
-    """Ignores the case of names, as the headers of HTTP clients do."""
-
-    def __getitem__(self, name: str) -> str:
-        return super().__getitem__(name.lower())
-
-    def __contains__(self, name: object) -> bool:
-        return super().__contains__(str(name).lower())
-
-    def get(self, name: str, default: Any = None) -> Any:
-        return super().get(name.lower(), default)

@@ -1,0 +1,174 @@
+"""Which caught errors a retry keeps, and what a failed flow says about its cause."""
+
+import asyncio
+import math
+from contextlib import suppress
+from enum import Enum, StrEnum
+from uuid import UUID, uuid4
+
+import pytest
+from pydantic import BaseModel, Field
+
+from gaia_grpc.app import App, step
+from gaia_grpc.client import Fail
+
+
+async def attempt(body, store=None):
+    async def function(_: None) -> list[str] | None:
+        return await body()
+
+    return await App().flow("flow")(function).local(None, store)
+
+
+async def throw(error) -> None:
+    raise error
+
+
+class Fallback:
+    """A flow that publishes the answer of a step, or a fallback."""
+
+    def __init__(self, *answers):
+        self.answers, self.published, self.store = list(answers), [], {}
+        self.child = App().task("publish")(self.publish)
+
+    async def publish(self, text: str) -> str:
+        self.published.append(text)
+        return await throw(Fail("broken")) if text == "bad" else text
+
+    async def ask(self) -> str:
+        answer = self.answers.pop(0)
+        return await throw(answer) if isinstance(answer, Exception) else answer
+
+    async def run(self, then=None):
+        async def body():
+            try:
+                text = await step("ask", self.ask)
+            except OSError as error:
+                self.caught, text = error, str(error)
+            self.results = await self.child.map("publish", ["title", text])
+            return await then(self) if then else self.results
+
+        return await attempt(body, self.store)
+
+
+async def later_step(_):
+    await step("later", throw, KeyError())
+
+
+async def wrapped(flow):
+    try:
+        await later_step(flow)
+    except KeyError:
+        raise Fail("wrapped") from None
+
+
+async def timed_out(_):
+    await asyncio.wait_for(step("later", asyncio.Event().wait), 0.01)
+
+
+async def grouped_child(flow):
+    raise ExceptionGroup("failed", flow.results[1:])
+
+
+async def caused_by_child(flow):
+    raise KeyError from flow.results[1]
+
+
+@pytest.mark.parametrize("then", [later_step, wrapped, timed_out, grouped_child, caused_by_child])
+async def test_a_fallback_stays_if_a_child_or_a_later_step_fails(then):
+    async def succeed(_):
+        return [await step("later", lambda: "done")]
+
+    flow = Fallback(OSError("bad"), "best")
+    with pytest.raises((KeyError, Fail, TimeoutError)):
+        await flow.run(then)
+    assert await flow.run(succeed) == ["done"]
+    assert (flow.answers, flow.published) == (["best"], ["title", "bad"])
+
+
+@pytest.mark.parametrize("then", [lambda flow: throw(flow.caught), lambda _: throw(OSError())])
+async def test_a_retry_on_another_path_replaces_only_the_children_that_differ(then):
+    flow = Fallback(OSError("a"), OSError("b"), OSError("a"), "best")
+    for _ in range(3):
+        with pytest.raises(OSError, match=r"^[ab]?$"):
+            await flow.run(then)
+    assert await flow.run() == ["title", "best"]
+    assert flow.published == ["title", "a", "b", "best"]
+
+
+class Stamped(BaseModel):
+    id: UUID = Field(default_factory=uuid4)
+
+
+@App().task("stamp")
+async def stamp(_: Stamped | None) -> None:
+    pass
+
+
+async def test_a_changing_argument_is_named_and_a_retry_replaces_its_child_only_once():
+    async def body():
+        with suppress(OSError):
+            await step("ask", throw, OSError())
+        await stamp.map("stamp", [Stamped()])
+
+    store = {}
+    for child_count in (1, 2):
+        with pytest.raises(Fail, match=r"Stamped.id changes.*default_factory.*in a step.*Rename"):
+            await attempt(body, store)
+        assert len(store["children"]) == child_count
+        with pytest.raises(KeyError):
+            await attempt(lambda: throw(KeyError()), store)
+
+
+async def test_a_result_with_the_error_of_a_child_names_it():
+    with pytest.raises(Fail, match=r"error of a child.*Raise or replace.*broken"):
+        await Fallback("bad").run()
+
+
+@pytest.mark.parametrize("number", [math.inf, math.nan])
+async def test_a_float_that_json_lacks_is_named(number):
+    def annotated() -> list[float]:
+        return [number]
+
+    for function in (annotated, lambda: number):
+        with pytest.raises(Fail, match=r"inf or nan.*for it$"):
+            await attempt(lambda function=function: step("score", function))
+
+
+@pytest.mark.parametrize("enum", [Enum, StrEnum])
+async def test_reading_what_a_copy_lacks_names_the_remedy(enum):
+    refusal = OSError()
+    refusal.level = enum("Level", "LOW").LOW
+
+    async def body():
+        try:
+            await step("ask", throw, refusal)
+        except OSError as error:
+            await stamp.map(error.level.name, [None])
+
+    with pytest.raises(AttributeError, match=r"stored copy.*inside the step"):
+        await attempt(body)
+
+
+async def test_many_caught_errors_are_shortened_to_fit(caplog):
+    async def body():
+        codes = []
+        for number in range(80):
+            try:
+                await step(str(number), throw, OSError(number, "x" * 8_000))
+            except OSError as error:
+                codes.append(str(error.errno))
+        await stamp.map("wait", [None])
+        return codes
+
+    assert await attempt(body) == list(map(str, range(80)))
+    assert "errors are shortened" in caplog.text
+
+
+async def test_changes_to_the_arguments_of_a_step_are_not_replayed():
+    async def body():
+        await step("reply", list.append, history := [], "reply")
+        await stamp.map("wait", [None])
+        return history
+
+    assert await attempt(body) == []
