@@ -26,6 +26,8 @@ FAST = {
     "responses_s": 900,
     "snapshot_every": 50_000,
     "retained": 0,
+    "has_drills": False,
+    "has_long_logs": False,
     "erases": False,
     "restores": False,
 }

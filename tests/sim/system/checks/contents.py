@@ -59,6 +59,7 @@ NORMAL_FORMS = {
         task_id: {own} if isinstance(own, str) else set(own) for task_id, own in keys.items()
     },
     "Book.lessons": lambda lessons: [each.packed_copy() for each in lessons],
+    "Lock.waiting": lambda queue: list(queue.items()),
     "Waiter.session": lambda session: session.session_id,
 }
 """For attributes that can hold the same content in several ways."""

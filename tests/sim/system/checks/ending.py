@@ -23,7 +23,7 @@ DAMAGES = (
 )
 
 
-async def check_histories(world, initial_setting):
+async def check_histories(world):
     index = max(map(applied, world.peers))
     await until(lambda: min(map(applied, world.peers)) >= index)
     index = min(map(applied, world.peers))
@@ -42,7 +42,7 @@ async def check_histories(world, initial_setting):
     recorded = [task for task in tasks if task.task_type.startswith(("job", "register", "sdk"))]
     for check in (
         check_real_time(history),
-        end_checks.check_linearizable(history, initial_setting),
+        end_checks.check_linearizable(history, world.initial_setting),
         end_checks.check_settings(history),
         end_checks.check_streams(received, final.events, final.operational),
         end_checks.check_metrics(history.of("publish_metrics"), final.students),

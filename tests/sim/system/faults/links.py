@@ -18,7 +18,7 @@ def _counted(counter, keys):
 
 
 @contextmanager
-def _held(sockets):
+def held(sockets):
     for each in sockets:
         each.is_held = True
     yield
@@ -36,6 +36,15 @@ def _reset(peer, port):
 def isolated(world, peer, others):
     routes = [route for other in others for route in ((peer, other), (other, peer))]
     return _counted(world.network.cuts, routes)
+
+
+def refusing(world, source, peers, port):
+    """A firewall breaks and refuses the connections of one machine."""
+    for each in source.sockets:
+        if each.other.port == port and each.other.machine in peers:
+            each.receive(RST)
+            each.other.receive(RST)
+    return _counted(world.network.refusals, [(source, peer, port) for peer in peers])
 
 
 def _others(world, draw, peer):
@@ -93,7 +102,7 @@ async def refused_connections(world, draw, peer):
 async def dead_connection(world, draw, peer):
     busy = sorted(peer.sockets, key=lambda each: -each.sent_s)[:8]
     chosen = draw.sample(busy, min(len(busy), 1))
-    with _held([end for each in chosen for end in (each, each.other)]):
+    with held([end for each in chosen for end in (each, each.other)]):
         yield f"a connection is silently dead: {' '.join(map(str, chosen))}", ""
 
 
@@ -102,7 +111,7 @@ async def forgotten_connection(world, draw, _):
     """A firewall has forgotten one connection of each worker. Calls on the others succeed."""
     workers = [each for each in world.clients if "worker" in each.name and each.sockets]
     chosen = [draw.choice(each.sockets) for each in workers]
-    with _held([end for each in chosen for end in (each, each.other)]):
+    with held([end for each in chosen for end in (each, each.other)]):
         yield f"connections are silently dead: {', '.join(map(str, chosen))}", ""
         await asyncio.sleep(world.plan.max_wait_s + 6)  # until a new task would be overdue
 
@@ -111,7 +120,7 @@ async def forgotten_connection(world, draw, _):
 async def late_requests(world, draw, peer):
     """New connections work, so a retry overtakes the first attempt."""
     port = draw.choice((PEER_PORT, CLIENT_PORT))
-    with _held([each.other for each in peer.sockets if each.port == port]):
+    with held([each.other for each in peer.sockets if each.port == port]):
         yield f"requests on open connections to {peer.name}:{port} are delayed", ""
 
 

@@ -38,6 +38,8 @@ class Storm:
 
     async def strike(self, kind, *, is_brief=False):
         world, draw = self._world, self._draw
+        if kind in world.single_faults & world.past_faults:
+            return
         await world.all_started()
         victim = (draw.random() < 0.6 and world.leader()) or draw.choice(world.peers)
         if FAULTS[kind].is_sudden and draw.random() < 0.75:
@@ -50,6 +52,7 @@ class Storm:
                 other = draw.choice([each for each in world.peers if each is not victim])
                 group.create_task(self._inject(second, other, is_brief))
             await self._inject(kind, victim, is_brief)
+        world.past_faults |= {kind} & world.single_faults
 
     async def _inject(self, kind, peer, is_brief):
         world, draw = self._world, self._draw

@@ -7,7 +7,7 @@ from itertools import count
 
 from gaia.alert.v1.alert_pb2 import ALERT_CHANGE_OPENED
 
-from tests.chaos.caller import Caller, Channels
+from tests.chaos.caller import METHODS, Caller, Channels
 from tests.chaos.queue_controls import ControlUsers, retried
 from tests.chaos.sdk_callers import SdkCallers
 from tests.chaos.streams import Listener, Source
@@ -63,8 +63,36 @@ async def _next_student(alerts):
             return event.alert.student_id
 
 
-async def _run_busy(world, start):
-    await asyncio.sleep(max(world.plan.seconds - random.uniform(0, 20), 0))
+async def _outlast(world, kind):
+    if kind in world.plan.faults:
+        world.single_faults.add(kind)
+        await until(lambda: kind in world.past_faults)
+
+
+async def _prepare_settings(world):
+    """The fault changes the version of the settings, which is a part of the register."""
+    await _outlast(world, "full_queue")
+    async with world.connect(world.random("settings"), timeout=300) as client:
+        first = METHODS["get_settings"][2](await client.cluster.settings())
+    world.initial_setting = first["version"], first["value"]
+
+
+async def _prepare_metrics(world):
+    """The check needs all windows, which expire when log time skips a weekend."""
+
+    def has_skipped():
+        leader = world.leader()
+        return leader and world.wall_ms() - leader.status().elapsed_ms < 1_800_000
+
+    await _outlast(world, "weekend")
+    await until(has_skipped)
+
+
+async def _run_busy(world, start, prepare=None):
+    start_s = KERNEL.now + world.plan.seconds - random.uniform(0, 20)
+    if prepare:
+        await prepare(world)
+    await asyncio.sleep(max(start_s - KERNEL.now, 0))
     stopping, until_s = asyncio.Event(), KERNEL.now + BUSY_S
     async with asyncio.TaskGroup() as group:
         for coroutine in start(stopping):
@@ -73,7 +101,7 @@ async def _run_busy(world, start):
         stopping.set()
 
 
-def _recorded(name, *kinds):
+def _recorded(name, *kinds, prepare=None):
     """Returns users whose calls go into the history."""
 
     def start(world, stopping):
@@ -92,7 +120,7 @@ def _recorded(name, *kinds):
             else:
                 yield kind(f"{name}{number}", make_caller, stopping).run()
 
-    return lambda world: world.add_user(name, _run_busy(world, partial(start, world)))
+    return lambda world: world.add_user(name, _run_busy(world, partial(start, world), prepare))
 
 
 def controls(world):
@@ -116,8 +144,11 @@ USERS = {
     "controls": (0.15, controls),
     "queue": (1, _recorded("queue", Producer, Consumer, Consumer)),
     "registers": (1, _recorded("register", TaskRegisters)),
-    "settings": (1, _recorded("setting", SettingClients, SettingClients)),
-    "metrics": (1, _recorded("metrics", Source, Listener)),
+    "settings": (
+        1,
+        _recorded("setting", SettingClients, SettingClients, prepare=_prepare_settings),
+    ),
+    "metrics": (1, _recorded("metrics", Source, Listener, prepare=_prepare_metrics)),
     "merged_calls": (0.1, _recorded("merged", SdkCallers)),
     "flows": (0.25, Flows),
     "timers": (0, timers),

@@ -16,19 +16,19 @@ APP = "chess"
 DUPLICATE = metrics_pb2.BATCH_STATUS_DUPLICATE
 
 
-async def _check_window(user, values, student_id=None, **fields):
+async def check_window(user, values, student_id=None, **fields):
     names = {"student_id": student_id or user.name, "app_name": APP}
     found = has((await user.raw.call("GetAggregate", **names)).aggregate, **names, **fields)
     same([each.metric_type for each in found.metrics], ["move"])
     has(found.metrics[0], count=len(values), sum=sum(values), min=min(values), max=max(values))
 
 
-def _buffer(user, client, **options):
+def buffer_of(user, client, **options):
     names = {"student_id": user.name, "app_name": APP, "classroom_id": user.name}
     return client.metrics.buffer(**names | options)
 
 
-def _record(user, buffer, number):
+def record_moves(user, buffer, number):
     values = [user.draw.randint(-40, 400) / 4 for _ in range(number)]
     return [each for each in values if buffer.record("move", each)]
 
@@ -39,21 +39,21 @@ async def buffered_metrics(user):
     error_ms, world = user.draw.choice((0, -7_200_000, 7_200_000)), user.world
     options = {"clock": lambda: world.wall_ms() + error_ms, "flush_size": 5, "max_pending": 12}
     with user.same_day():
-        async with _buffer(user, user.client, **options) as buffer:
+        async with buffer_of(user, user.client, **options) as buffer:
             values = []
             for number, timer_s in ((5, 0), (2, 1)):
-                values += _record(user, buffer, number)
+                values += record_moves(user, buffer, number)
                 with user.soon("automatic flush", timer_s + 0.1):
                     await until(lambda: not buffer.counters.pending)
-            values += _record(user, buffer, 15)
+            values += record_moves(user, buffer, 15)
             await buffer.flush(timeout=300)
-            await _check_window(user, values)
+            await check_window(user, values)
             for _ in range(4):
-                values += _record(user, buffer, 3)
+                values += record_moves(user, buffer, 3)
                 await user.pause()
             await buffer.close(timeout=300)
         has(buffer.counters, recorded=34, acknowledged=31, dropped=3)
-        await _check_window(user, values, accepted_total=31, omitted_total=3)
+        await check_window(user, values, accepted_total=31, omitted_total=3)
 
 
 @scenario
@@ -64,14 +64,14 @@ async def restarted_app(user):
         for is_last in (False, False, True):
             async with user.connect() as client:
                 spool = await client.metrics.open_spool(folder)
-                buffer = _buffer(user, client, spool=spool, flush_size=2)
-                values += _record(user, buffer, 5)
+                buffer = buffer_of(user, client, spool=spool, flush_size=2)
+                values += record_moves(user, buffer, 5)
                 await user.pause(0.02)
                 if is_last:
                     await buffer.flush(timeout=300)
                 with suppress(*TRANSIENT):
                     await buffer.close(timeout=0.001)
-        await _check_window(user, values)
+        await check_window(user, values)
 
 
 def _batch(user, sequence, value, student_id=None, age_ms=0):
@@ -104,8 +104,8 @@ async def repeated_batches(user):
             [changed] = (await user.client.metrics.publish([_batch(user, 3, 9)])).results
             has(changed, status=metrics_pb2.BATCH_STATUS_REFUSED)
         await _stream(user, [_batch(user, 2, 8), batches[1], _batch(user, 5, 16)])
-        await _check_window(user, [1, 8, 16], late_total=1)
-        await _check_window(user, [2], other)
+        await check_window(user, [1, 8, 16], late_total=1)
+        await check_window(user, [2], other)
         pages = user.client.metrics.aggregates(user.name, page_size=1)
         same(await listed(pages, "student_id"), [user.name, other])
         oldest = (await listed(user.client.metrics.history(user.name, APP)))[0]

@@ -18,7 +18,7 @@ from tests.sim.system.users.scenario import has, listed, same, scenario
 from tests.sim.system.world import within
 
 
-def _worker(user, handle, timeout_s=None, **options):
+def worker_of(user, handle, timeout_s=None, **options):
     worker = Worker(user.client, name=user.name, provider=user.name, **options)
     worker.task(user.name, timeout=timeout_s)(handle)
     return worker
@@ -59,7 +59,7 @@ async def outcomes(user):
     batch = [new_task(user.name, each) for each in (*raised, b"good")]
     made = (await user.client.tasks.enqueue_batch(batch)).tasks
     with _session_lease(user), user.without_skip():
-        async with _worker(user, handle, concurrency=2):
+        async with worker_of(user, handle, concurrency=2):
             fail, release, retry, error, good = [await _finished(user, at, 2) for at in made]
         has(fail, state=task_pb2.TASK_STATE_FAILED, retry_count=1, last_error="unreadable")
         has(release, result=b"RELEASE", retry_count=0)
@@ -94,7 +94,7 @@ async def long_handler(user):
     await tasks.put_policy(user.name, claim_timeout=claim_s, max_retries=100, retry_base=0)
     task = (await tasks.enqueue(user.name)).task
     timeout_s = claim_s + 0.5 if end == "timeout" else None
-    async with _worker(user, handle, timeout_s, grace=0.5):
+    async with worker_of(user, handle, timeout_s, grace=0.5):
         with user.soon("handler starts", claim_s):
             await started.wait()
         await within(claim_s + 0.2, lambda: user.world.is_stopping)
@@ -130,7 +130,7 @@ async def streamed_output(user):
 
     tasks, text = user.client.tasks, ""
     task = await tasks.enqueue(user.name, max_retries=100)
-    async with _worker(user, handle), tasks.output(task) as output:
+    async with worker_of(user, handle), tasks.output(task) as output:
         with user.soon("streamed output", 2.4, calls=10):
             async for chunk in output:
                 text = ("" if chunk.restarted else text) + chunk.text
@@ -158,7 +158,7 @@ async def limit_and_budget(user):
     made = (await client.tasks.enqueue_batch([new_task(name, account=name)] * 3)).tasks
     with _session_lease(user), user.without_skip():
         estimate = Usage(input_tokens=20, cost=3)
-        async with _worker(user, handle, concurrency=3, limit=name, estimate=estimate):
+        async with worker_of(user, handle, concurrency=3, limit=name, estimate=estimate):
             done = [await _finished(user, each, 5, calls=10) for each in made]
         same(sorted(each.last_error_type for each in done), ["", "", "BudgetSpent"])
         same(len(starts), 3)

@@ -1,0 +1,92 @@
+"""Runs a share of the drills in each seed, so that a few seeds in a row have all."""
+
+import asyncio
+from contextlib import aclosing
+
+from gaia_grpc.client import Client
+from tests.sim.system.checks.progress import EVERYBODY
+from tests.sim.system.kernel import KERNEL
+from tests.sim.system.users.raw import RawClient
+from tests.sim.system.users.scenario import User
+from tests.sim.system.world import until
+
+CLIENT_DRILLS, PEER_DRILLS = {}, {}
+TURNS = 3
+"""The drills of clients run together in one turn. Those of peers share the other turns."""
+LIMIT_S = 90
+FAILED_AFTER_S = 12
+SETTINGS = {
+    "session.failed_after": f"{FAILED_AFTER_S}s",
+    "session.degraded_after": "6s",
+    "session.heartbeat_interval": "2s",
+    "alert.peer_lost_after": "2s",
+}
+
+
+def client_drill(function):
+    CLIENT_DRILLS[function.__name__] = function
+
+
+def peer_drill(function):
+    PEER_DRILLS[function.__name__] = function
+
+
+class DrillUser(User):
+    """Has a machine of its own, and uses no balancer."""
+
+    def __init__(self, world, name):
+        super().__init__(world, name, None, RawClient(world, world.random(f"{name} stubs")))
+        self.machine, self.leader = KERNEL.process.machine, world.leader()
+        self.follower = self.draw.choice(self.others(self.leader))
+        self.client = self.connect()
+
+    def others(self, peer):
+        return [each for each in self.world.peers if each is not peer]
+
+    def connect(self, **options):
+        addresses = [each.address for each in (self.leader, *self.others(self.leader))]
+        return Client.connect(addresses, connect_timeout=0, **options)
+
+    def at(self, peer, rpc, timeout_s=20, metadata=(), /, **fields):
+        """Starts a single attempt."""
+        return asyncio.create_task(self.raw.attempt(peer, rpc, timeout_s, metadata, **fields))
+
+
+async def run_drills(world):
+    turn = world.plan.seed % TURNS
+    rounds = [[name] for name in list(PEER_DRILLS)[turn :: TURNS - 1]]
+    for peer in world.peers:
+        peer.slowdown = 1
+    async with world.connect(world.random("drills")) as client:
+        await client.cluster.update_settings(SETTINGS)
+    with world.progress.during_fault(EVERYBODY):
+        await recovered(world)
+        for names in rounds if turn < TURNS - 1 else [CLIENT_DRILLS]:
+            for name in names:
+                world.add_user(name, _run(world, name))
+            world.speed_up()
+            await until(lambda: all(each.done() for each in world.users))
+            await asyncio.wait_for(recovered(world), LIMIT_S)
+    world.progress.forget()
+
+
+async def _run(world, name):
+    world.timeline.note_fault(f"drill: {name}")
+    async with asyncio.timeout(LIMIT_S):
+        user = DrillUser(world, name)
+        async with user.client, aclosing(user.raw):
+            await user.client.locks.get(name)
+            await (CLIENT_DRILLS | PEER_DRILLS)[name](user)
+    user.count(f"drill {name}")
+
+
+async def recovered(world):
+    """Waits until each peer has served a read, and no delayed packet is left between them."""
+    sockets = [each for peer in world.peers for each in peer.sockets]
+    await until(lambda: not any(each.is_retransmitting for each in sockets))
+    await world.all_serving()
+    await asyncio.sleep(0.3)  # for writes in flight, and a handover that has begun
+    await world.all_serving()
+    async with aclosing(RawClient(world, None)) as raw:
+        for peer in world.peers:
+            await raw.attempt(peer, "GetLock", 20, name="recovered")
