@@ -43,7 +43,7 @@ class States:
         world, log = self._world, self._world.witness.log
         for peer in world.peers:
             self._note(peer)
-        loads = self._some(log, LOADS)
+        loads = self._some(log, LOADS - 1) | {max(self._live)}
         stops = self._some(self._digests, SNAPSHOTS) | self._some(log, SNAPSHOTS) | loads
         machine, twin, encoder, rest = StateMachine(), StateMachine(), None, b""
         for index, entry in log.items():
@@ -55,6 +55,7 @@ class States:
                 content = whole(machine)
                 self._compare_digests(index, content)
                 twin, encoder = restored(content), machine.begin_snapshot()
+                world.expect(whole(twin) == content, f"a load changes snapshot {index}")
                 rest = content.removeprefix(encoder.take(self._draw.choice((1, 1, 50))))
             if index in loads:
                 self._live[index].append(("a loaded snapshot", contents_of(twin)))

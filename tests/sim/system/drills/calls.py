@@ -10,7 +10,7 @@ import grpc
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 
 from gaia_grpc import errors
-from gaia_grpc.client import task_filter
+from gaia_grpc.client import Client, task_filter
 from tests.chaos.waiting_clients import METADATA
 from tests.sim.system.drills.running import peer_drill, recovered
 from tests.sim.system.faults.links import held, isolated, refusing
@@ -258,3 +258,29 @@ async def cancelled_grants(user):
             await user.stored(task, claimed_by=session_id)
             has((await client.locks.get(name)).lock, holder="a")
             same(await listed(client.sessions.list(provider=name), "name"), [name])
+
+
+@peer_drill
+async def slow_follower(user):
+    """It stores entries in time, but does not apply them."""
+    calls, applier = await _open_calls(user), user.follower.engine.applier
+    applier.run = lambda: False
+    await _check_cut_off(user, calls)
+    del applier.run
+
+
+@peer_drill
+async def frozen_peer(user):
+    """A client that was given only this peer's address continues at the others."""
+    name, peer = user.name, user.follower
+    async with (
+        Client.connect(peer.address) as client,
+        client.alerts.listen(classroom_id=name, address=peer.address, progress_interval=1) as told,
+    ):
+        await asyncio.sleep(0.3)
+        peer.process.freeze()
+        async with buffer_of(user, user.client) as buffer:
+            buffer.record("help")
+        assert await told.next(1 + 6), "a stream stays at a frozen peer"
+        await client.tasks.enqueue(name, timeout=15)
+        peer.process.thaw()

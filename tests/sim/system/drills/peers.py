@@ -92,3 +92,21 @@ async def refused_changes(user):
         await refused(errors.NotFoundError, user.at(peer, "RemovePeer", node_id="nobody"))
         twice = user.at(peer, "AddPeer", node_id="twin", peer_address=user.follower.peer_address)
         await refused(errors.DomainError, twice)
+
+
+@peer_drill
+async def empty_disk(user):
+    """A peer that has lost its data does not take its former place."""
+    peer, joins = user.follower, user.follower.joins
+    peer.crash(cuts_power=False)
+    saved, peer.joins = peer.disk.save(), True
+    peer.disk.replace()
+    peer.boot()
+    await asyncio.sleep(1.5)
+    adding = user.at(user.leader, "AddPeer", node_id=peer.name, peer_address=peer.peer_address)
+    await refused(errors.DomainError, adding)
+    same(peer.disk.log.last_index, 0)
+    peer.kill()
+    peer.disk.roll_back(saved)
+    peer.joins = joins
+    peer.boot()

@@ -1,5 +1,6 @@
 """Backups during faults, and a restore at the end of a run."""
 
+import asyncio
 import shutil
 from contextlib import suppress
 
@@ -41,6 +42,10 @@ async def restore(world):
         kept = (await client.tasks.enqueue("restored", b"kept")).task
         await raw.attempt(first, "GetTask", 30, task_id=kept.task_id)
         path = await _download(User(world, "restore", client, raw), first)
+        if draw.random() < 0.5:  # as after the loss of the majority
+            await asyncio.sleep(0.1)  # a peer may apply an entry before its own disk has it
+            path = path.with_stem("survivor")
+            recovery.back_up_directory(first.disk.save()[0], path)
         lost = (await client.tasks.enqueue("restored", b"lost")).task
         old_lock = (await client.locks.acquire("restored", owner="a")).lock
         old_id = (await client.cluster.status()).cluster_id

@@ -1,0 +1,84 @@
+"""Drills without a fault: bursts, and rare records that stay for the last snapshots."""
+
+import asyncio
+from functools import partial
+
+from gaia.answer.v1 import answer_pb2
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc import errors
+from gaia_grpc.client import task_filter
+from tests.sim.system.drills.running import FAILED_AFTER_S, client_drill
+from tests.sim.system.users.metrics import APP, check_window
+from tests.sim.system.users.scenario import has, listed, refused, same
+
+BURST = 110
+"""More than one message of a watch has."""
+
+
+@client_drill
+async def burst(user):
+    """Each of many concurrent calls has its own result or error."""
+    name, tasks = user.name, user.client.tasks
+
+    async def enqueue(number):
+        await user.pause(0.02)
+        if number % 20 == 0:
+            await refused(errors.DomainError, tasks.enqueue(name, depends_on="t-999999999999"))
+        return has((await tasks.enqueue(name, priority=number)).task, priority=number).task_id
+
+    ids, shown = sorted(await asyncio.gather(*map(enqueue, range(BURST)))), []
+    async with tasks.watch(task_type=name) as watch:
+        async for message in watch:
+            shown += [each.task_id for each in message.tasks]
+            if message.kind == task_pb2.WATCH_KIND_COMPLETE:
+                break
+    same(sorted(shown), ids)
+    for action in (tasks.cancel_all, tasks.requeue_all, tasks.cancel_all, tasks.delete_all):
+        has(await action(task_filter(task_type=name)), count=BURST)
+
+
+@client_drill
+async def renewing_heartbeats(user):
+    """They extend only the claims that they name, and register a failed session again."""
+    name, client, beat = user.name, user.client, partial(user.raw.call, "Heartbeat")
+    register = partial(client.sessions.register, max_concurrent_tasks=2, specialty="art")
+    alive, silent = [(await register(name + each)).session for each in "ab"]
+    await client.tasks.put_policy(name, claim_timeout=5)
+    await client.tasks.enqueue_batch([name] * 2)
+    named, forgotten = await user.claim(alive.session_id, max_tasks=2)
+    for _ in range(4):
+        await asyncio.sleep((FAILED_AFTER_S + 1) / 4)
+        await beat(session_id=alive.session_id, claim_tokens=[named.claim_token])
+    await client.tasks.complete(named)
+    await refused(errors.StaleClaimError, client.tasks.complete(forgotten))
+    await refused(errors.FailedPreconditionError, beat(session_id=silent.session_id))
+    again = (await beat(session_id=silent.session_id, register_again=True)).session
+    has(again, specialty="art", max_concurrent_tasks=2)
+
+
+@client_drill
+async def forwarded_events(user):
+    ids = {"student_id": user.name, "app_name": APP}
+    for value in (1, 2, 1):
+        metrics = [{"metric_type": "move", "value": value}]
+        batch = ids | {"event_id": f"event-{value}", "metrics": metrics}
+        await user.raw.call("PublishMetrics", batches=[batch])
+    await check_window(user, [1, 2])
+
+
+@client_drill
+async def homework(user):
+    client, sets = user.client, user.client.sets
+    await client.cluster.update_settings({"classroom.own_classes": "on"})
+    made = await user.raw.call("PutOwnClass", name="5b", teacher_id="kim", add_names=["Ana", "Ben"])
+    room = made.classroom_id
+    first, second = (await user.raw.call("GetClassroom", classroom_id=room)).classroom.student_ids
+    same(await client.joining.issue_links(room), 2)
+    question = answer_pb2.Question(text="6 * 7?", references=["42"], kind="QUESTION_KIND_NUMBER")
+    work = await sets.put(room, "Products", [question], state=answer_pb2.SET_STATE_OPEN)
+    await sets.assign(room, work.set_id, due_ms=user.world.wall_ms() + 86_400_000)
+    await client.answers.submit(room, first, "gaia", work.question_ids[0], "42")
+    await sets.set_state(room, work.set_id, answer_pb2.SET_STATE_CLOSED)
+    await sets.assign(room, work.set_id, reopen_for=second)
+    assert first in await listed(sets.results(room), "student_id")
