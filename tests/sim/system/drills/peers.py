@@ -62,7 +62,7 @@ async def deposed_leader(user):
 @peer_drill
 async def slow_loading(user):
     """While a peer loads its snapshot, it serves nothing, and a newer snapshot arrives."""
-    world, peer, delays = user.world, user.follower, [user.draw.choice((0.1, 0.1, 0.1, 2))]
+    world, peer, delays = user.world, user.follower, [user.draw.choice((0.4, 0.4, 0.4, 2))]
 
     async def read(usual, *arguments):
         machine = await usual(*arguments)
@@ -79,7 +79,7 @@ async def slow_loading(user):
     await _compact(user, user.leader)
     await _write(user, 2)
     around(Restorer, "_read", read)
-    usual_s, peer.disk.sync_s = peer.disk.sync_s, 0.1
+    usual_s, peer.disk.sync_s = peer.disk.sync_s, 0.4
     peer.boot()
     await recovered(world)
     peer.disk.sync_s = usual_s
