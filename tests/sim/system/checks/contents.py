@@ -34,6 +34,8 @@ NO_STATE = frozenset(
         *("StudentWindow._named", "StudentWindow.encoded", "Series.rolling", "Timelines._gaps"),
         # Heaps with stale items. Their numbers of live items are compared.
         *("LazyHeap._keys", "LazyHeap._moved", "LazyHeap._seen"),
+        # It may be the handle of a past timer. All live timers are compared.
+        "Sweep._timer",
         # It drops evicted events later. The results of queries are compared.
         *("AlertLog._gone", "AlertLog._index"),
     }

@@ -43,7 +43,7 @@ class States:
         world, log = self._world, self._world.witness.log
         for peer in world.peers:
             self._note(peer)
-        loads = self._some(log, LOADS - 1) | {max(self._live)}
+        loads = self._some(log, LOADS - 1) | {max(self._live), *world.load_indexes}
         stops = self._some(self._digests, SNAPSHOTS) | self._some(log, SNAPSHOTS) | loads
         machine, twin, encoder, rest = StateMachine(), StateMachine(), None, b""
         for index, entry in log.items():

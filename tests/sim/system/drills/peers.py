@@ -83,6 +83,7 @@ async def slow_loading(user):
     peer.boot()
     await recovered(world)
     peer.disk.sync_s = usual_s
+    await _compact(user, peer)
 
 
 @peer_drill

@@ -82,3 +82,19 @@ async def homework(user):
     await sets.set_state(room, work.set_id, answer_pb2.SET_STATE_CLOSED)
     await sets.assign(room, work.set_id, reopen_for=second)
     assert first in await listed(sets.results(room), "student_id")
+
+
+@client_drill
+async def returning_waiter(user):
+    """It keeps its place, also in a snapshot that is taken while it waits."""
+    locks = user.client.locks
+    acquire = partial(locks.acquire, user.name, wait=10)
+    lock = (await acquire(owner="first")).lock
+    place, calls = (await acquire(owner="a", wait=0.1)).place, []
+    for options in ({"owner": "b"}, {"owner": "a", "place": place}):
+        calls.append(asyncio.create_task(acquire(**options)))
+        await asyncio.sleep(0.5)
+    user.world.load_indexes.add(user.world.witness.commit_index)
+    for call in reversed(calls):
+        await locks.release(lock)
+        lock = has(await call, acquired=True).lock
