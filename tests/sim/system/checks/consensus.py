@@ -24,6 +24,10 @@ MAX_LAG_MS = 15_000
 """Log time does not catch up after each short outage."""
 
 
+def _as_stored(state):
+    return state.term, state.voted_for, state.lost and f"{state.lost.term}/{state.lost.index}"
+
+
 class Witness:
     def __init__(self, world):
         self._world, self._expect = world, world.expect
@@ -74,19 +78,19 @@ class Witness:
     def _starting(self, peer, _, __, restored, *___):
         state, last_index = restored.hard_state, restored.base.index + len(restored.entries)
         stored = peer.disk.log
-        is_same = (state.term, state.voted_for) == (stored.term, stored.voted_for)
+        is_same = _as_stored(state) == stored.hard_state
         self._expect(is_same and last_index == stored.last_index, f"{peer.name} loads another log")
         self._check_term(restored.base)
 
     def _written(self, peer, _, batches):
         stored = peer.disk.log
-        vote, last_index = (stored.term, stored.voted_for), stored.last_index
+        state, last_index = stored.hard_state, stored.last_index
         for batch in batches:
             if batch.hard_state:
-                vote = batch.hard_state.term, batch.hard_state.voted_for
+                state = _as_stored(batch.hard_state)
             if last := batch.entries[-1] if batch.entries else batch.snapshot:
                 last_index = last.index
-        is_same = (*vote, last_index) == (stored.term, stored.voted_for, stored.last_index)
+        is_same = (state, last_index) == (stored.hard_state, stored.last_index)
         self._expect(is_same, f"the disk of {peer.name} does not have what was written")
 
     def _check_base(self, peer, *_):

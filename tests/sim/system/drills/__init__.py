@@ -8,4 +8,5 @@ handlers.py  handlers that are wrong, block a thread, or don't stop
 records.py   bursts, and rare records for the last snapshots
 calls.py     calls at a peer that lags, is cut off, or can't commit
 peers.py     a peer returns with an old or conflicting log
+storage.py   a disk fault meets a snapshot, a repeated write or a buffer
 """

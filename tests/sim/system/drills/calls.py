@@ -2,7 +2,6 @@
 
 import asyncio
 from collections import Counter
-from contextlib import contextmanager
 from functools import partial
 from itertools import product
 
@@ -13,7 +12,8 @@ from gaia_grpc import errors
 from gaia_grpc.client import Client, task_filter
 from tests.chaos.waiting_clients import METADATA
 from tests.sim.system.drills.running import peer_drill, recovered
-from tests.sim.system.faults.links import held, isolated, refusing
+from tests.sim.system.faults.links import held, isolated, refusing, request_ends
+from tests.sim.system.faults.machines import faulty_disks
 from tests.sim.system.security import open_channel
 from tests.sim.system.users.metrics import buffer_of
 from tests.sim.system.users.raw import RPCS, TRANSIENT
@@ -24,21 +24,6 @@ WAIT = {"seconds": 15}
 NOTICE_S = 8
 """A peer notices its fault within this time, even with the longest election timeout."""
 IDS = ("name", "classroom_id", "student_id", "app_name", "answer_key", "affinity")
-
-
-def _requests(source, target):
-    """Returns the ends with which one peer sends requests to another."""
-    ends = [each.other for each in target.sockets if each.port == PEER_PORT]
-    return [each for each in ends if each.machine is source]
-
-
-@contextmanager
-def _disks(peers, kind):
-    for peer in peers:
-        setattr(peer.disk, kind, True)
-    yield
-    for peer in peers:
-        setattr(peer.disk, kind, False)
 
 
 async def _session(user, suffix=""):
@@ -127,9 +112,9 @@ async def refused_follower(user):
 async def full_disks(user):
     """First that of a follower, then all."""
     calls = await _open_calls(user)
-    with _disks([user.follower], "is_full"):
+    with faulty_disks([user.follower], "is_full"):
         await _check_cut_off(user, calls)
-        with _disks(user.world.peers, "is_full"):
+        with faulty_disks(user.world.peers, "is_full"):
             await refused(TRANSIENT, user.at(user.leader, "EnqueueTask", 0.5, task_type="full"))
             await until(lambda: all(each.status().out_of_space for each in user.world.peers))
             for peer in user.world.peers:
@@ -140,8 +125,29 @@ async def full_disks(user):
 
 @peer_drill
 async def stopped_follower(user):
-    calls = await _open_calls(user)
-    await asyncio.wait_for(asyncio.gather(calls, user.follower.terminate()), NOTICE_S)
+    """Its calls end. A wait with a request_id continues at another peer, in its former place."""
+    name, client, calls = f"{user.name}-resumed", user.client, await _open_calls(user)
+    session_id = await _session(user, "-b")
+    lock = (await client.locks.acquire(name, owner="first")).lock
+
+    async def wait(peer, who):
+        call = partial(user.at, peer, wait=WAIT)
+        waits = (
+            call("AcquireLock", name=name, holder=who, request_id=f"{name}-lock-{who}"),
+            call("ClaimTasks", session_id=session_id, task_types=[name], request_id=name + who),
+        )
+        await asyncio.sleep(0.2)
+        return waits
+
+    ended = [refused(errors.UnavailableError, each) for each in await wait(user.follower, "a")]
+    later = await wait(user.leader, "b")
+    await asyncio.wait_for(asyncio.gather(calls, *ended, user.follower.terminate()), NOTICE_S)
+    await client.sessions.heartbeat(session_id)
+    for acquire, claim in (await wait(user.leader, "a"), later):
+        await client.locks.release(lock)
+        task_id = (await client.tasks.enqueue(name)).task.task_id
+        lock = has(await acquire, acquired=True).lock
+        same([each.task_id for each in (await claim).tasks], [task_id])
     user.follower.boot()
 
 
@@ -157,7 +163,7 @@ async def lagging_follower(user):
         return message
 
     async with client.alerts.listen(classroom_id=name, address=user.leader.address) as alerts:
-        with held(_requests(user.leader, peer)):
+        with held(request_ends(user.leader, peer)):
             session_id = await _session(user)
             task_id = (await client.tasks.enqueue(name)).task.task_id
             async with buffer_of(user, client) as buffer:
@@ -186,7 +192,7 @@ async def late_confirmation(user):
     await at_once("ClaimTasks", session_id=sessions[0], task_types=[name])
     await at_once("AcquireLock", name=f"{name}-other", holder="a")
     lock, calls = await _waiting_calls(user, user.follower, sessions[0])
-    with held(_requests(user.follower, user.leader)):
+    with held(request_ends(user.follower, user.leader)):
         await asyncio.gather(client.locks.release(lock), client.tasks.enqueue(name))
         has(await client.locks.acquire(name, owner="next", wait=4), acquired=True)
         [task] = await user.claim(sessions[1], wait=1)
@@ -201,7 +207,7 @@ async def late_commit(user):
     name, tasks, calls = user.name, user.client.tasks, {}
     routes = [partial(user.at, at, "EnqueueTask", 0.5) for at in (user.leader, user.follower)]
     routes.append(partial(tasks.enqueue, timeout=0.5))
-    with _disks(user.world.peers, "hangs"):
+    with faulty_disks(user.world.peers, "hangs"):
         for route, size_bytes in product(routes, (0, 0, 140_000)):
             key = f"{name}-{len(calls)}"
             fields = {"affinity": key, "request_id": user.draw.choice(("", key))}
@@ -235,7 +241,7 @@ async def cancelled_grants(user):
                 partial(user.at, peer, "RegisterSession"),
             )
         )
-        with _disks(user.world.peers, "hangs"):
+        with faulty_disks(user.world.peers, "hangs"):
             calls = asyncio.gather(
                 claim(session_id=session_id, task_types=[name], request_id=f"{name}a" * is_kept),
                 acquire(name=name, request_id=f"{name}b" * is_kept),

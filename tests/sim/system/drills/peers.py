@@ -30,13 +30,21 @@ async def rollback(user):
     await _compact(user, user.leader)  # so it keeps the next entries in its log
     await recovered(world)
     saved = peer.disk.save()
-    await _write(user, 3)
+    restarts = world.plan.seed % 2 == 0
+    await _write(user, 3 + restarts * world.plan.keep_entries)
     await recovered(world)
+    if restarts:  # otherwise one append repairs the loss, and the peer never stores it
+        await _compact(user, user.leader)
     peer.crash(cuts_power=False)
     index = peer.disk.log.last_index
     await until(lambda: all(each.disk.log.last_index >= index for each in world.peers))
     peer.disk.roll_back(saved)
     peer.boot()
+    if restarts:  # it must remember its loss across a restart
+        await until(lambda: peer.disk.log.lost or peer.disk.log.last_index >= index, 0.001)
+        if peer.disk.log.lost:
+            peer.crash(cuts_power=True)
+            peer.boot()
     await world.all_started()
     await until(lambda: peer.disk.log.last_index >= index)
     await recovered(world)

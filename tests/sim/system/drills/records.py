@@ -8,6 +8,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.client import task_filter
+from gaia_grpc.state.metrics.events import CHUNK_EVENTS
 from tests.sim.system.drills.running import FAILED_AFTER_S, client_drill
 from tests.sim.system.users.metrics import APP, check_window
 from tests.sim.system.users.scenario import has, listed, refused, same
@@ -59,12 +60,15 @@ async def renewing_heartbeats(user):
 
 @client_drill
 async def forwarded_events(user):
-    ids = {"student_id": user.name, "app_name": APP}
-    for value in (1, 2, 1):
-        metrics = [{"metric_type": "move", "value": value}]
-        batch = ids | {"event_id": f"event-{value}", "metrics": metrics}
-        await user.raw.call("PublishMetrics", batches=[batch])
-    await check_window(user, [1, 2])
+    """Each counts once. Their ids take more than one record of a snapshot."""
+    ids, values = {"student_id": user.name, "app_name": APP}, range(CHUNK_EVENTS + 2)
+    batches = [
+        ids | {"event_id": f"event-{value}", "metrics": [{"metric_type": "move", "value": value}]}
+        for value in (*values, values[0], values[-1])
+    ]
+    for start in range(0, len(batches), 100):
+        await user.raw.call("PublishMetrics", batches=batches[start : start + 100])
+    await check_window(user, values)
 
 
 @client_drill

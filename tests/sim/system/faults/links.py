@@ -26,7 +26,13 @@ def held(sockets):
         each.release()
 
 
-def _reset(peer, port):
+def request_ends(source, target):
+    """Returns the ends with which one peer sends requests to another."""
+    ends = [each.other for each in target.sockets if each.port == PEER_PORT]
+    return [each for each in ends if each.machine is source]
+
+
+def reset(peer, port):
     for each in peer.sockets:
         if each.port == port:
             each.receive(RST)
@@ -92,7 +98,7 @@ async def dead_switch(world, draw, _):
 @fault(0.6, sudden=True)
 async def refused_connections(world, draw, peer):
     port = draw.choice((PEER_PORT, PEER_PORT, CLIENT_PORT))
-    _reset(peer, port)
+    reset(peer, port)
     rules = [(source, peer, port) for source in world.network.machines.values()]
     with _counted(world.network.refusals, rules):
         yield f"{peer.name} refuses connections to port {port}", peer.name
@@ -149,5 +155,5 @@ async def reset_connections(world, draw, _):
     """The responses in flight are lost, so clients or peers must repeat their requests."""
     port = draw.choice((PEER_PORT, CLIENT_PORT, CLIENT_PORT))
     for peer in world.peers:
-        _reset(peer, port)
+        reset(peer, port)
     yield f"all connections to port {port} are reset", ""

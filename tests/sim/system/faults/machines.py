@@ -1,6 +1,7 @@
 """Faults of processes, disks and clocks."""
 
 import asyncio
+from contextlib import contextmanager
 
 from tests.sim.system.checks.progress import EVERYBODY
 from tests.sim.system.checks.quiet import outlast_waits
@@ -9,6 +10,15 @@ from tests.sim.system.kernel import KERNEL
 from tests.sim.system.world import until
 
 OUTAGE_S = 6
+
+
+@contextmanager
+def faulty_disks(peers, kind):
+    for peer in peers:
+        setattr(peer.disk, kind, True)
+    yield
+    for peer in peers:
+        setattr(peer.disk, kind, False)
 
 
 @fault(0.9, sudden=True)

@@ -49,6 +49,7 @@ async def restore(world):
         lost = (await client.tasks.enqueue("restored", b"lost")).task
         old_lock = (await client.locks.acquire("restored", owner="a")).lock
         old_id = (await client.cluster.status()).cluster_id
+        running = await client.alerts.listen(classroom_id="restored").open()
         world.timeline.note_fault("all machines are lost, and a backup is restored")
         for peer in world.peers:
             peer.kill()
@@ -63,8 +64,10 @@ async def restore(world):
         await refused(errors.NotFoundError, client.tasks.result(lost))
         lock = has(await client.locks.acquire("restored", owner="b"), acquired=True).lock
         assert lock.fencing_token > old_lock.fencing_token, "a restore reuses a token"
-        listener = client.alerts.listen(after_sequence=1, cluster_id=old_id)
-        await refused(errors.FailedPreconditionError, listener.next(5))
+        resumed = client.alerts.listen(after_sequence=1, cluster_id=old_id)
+        for listener, timeout_s in ((resumed, 5), (running, world.plan.max_wait_s)):
+            error = await refused(errors.FailedPreconditionError, listener.next(timeout_s))
+            has(error, instance_reason="CLUSTER_MISMATCH")
     world.timeline.counts["restores"] += 1
 
 

@@ -1,0 +1,64 @@
+"""Drills in which a disk fault meets a snapshot, a repeated write or a buffer."""
+
+import asyncio
+from contextlib import suppress
+from functools import partial
+from unittest.mock import patch
+
+from gaia_grpc import errors
+from gaia_grpc.client import publisher
+from tests.chaos.queue_controls import retried
+from tests.sim.system.drills.running import peer_drill, recovered
+from tests.sim.system.faults.links import held, request_ends, reset
+from tests.sim.system.faults.machines import faulty_disks
+from tests.sim.system.users.metrics import buffer_of, check_window, record_moves
+from tests.sim.system.users.raw import TRANSIENT
+from tests.sim.system.users.scenario import has, listed, refused, same
+from tests.sim.system.world import PEER_PORT, until
+
+METRICS_CALL_S = 1
+"""Replaces the SDK's timeout, since an outage that outlasts it would take much CPU time."""
+
+
+@peer_drill
+async def slow_log(user):
+    """A peer applies what only the others have stored. Its snapshot must wait for its log."""
+    for peer in (user.follower, user.leader):
+        with faulty_disks([peer], "log_hangs"):
+            write = user.at(peer, "AcquireLock", name=user.name, holder="a")
+            await asyncio.sleep(0.05)
+            snapshot = asyncio.create_task(retried(partial(user.at, peer, "TakeSnapshot")))
+            await asyncio.sleep(0.5)
+            newest = max(peer.disk.durable_snapshots(), default=0)
+            assert newest <= peer.disk.log.last_index, "a snapshot is ahead of the log"
+        await asyncio.gather(write, snapshot)
+
+
+@peer_drill
+async def passing_refusals(user):
+    """A refusal for lack of space says nothing about an earlier attempt, or a later one."""
+    world, name, peer = user.world, user.name, user.follower
+    await user.at(peer, "AcquireLock", name=name, holder="a")  # opens the forwarding stream
+    async with buffer_of(user, user.client, flush_size=3) as buffer:
+        with held([each.other for each in request_ends(peer, user.leader)]):
+            write = user.at(peer, "EnqueueTask", task_type=name)
+            await asyncio.sleep(0.1)
+            with (
+                faulty_disks(world.peers, "is_full"),
+                patch.object(publisher, "CALL_TIMEOUT_S", METRICS_CALL_S),
+            ):
+                await refused(TRANSIENT, user.at(user.leader, "EnqueueTask", 0.5, task_type="full"))
+                await until(lambda: user.leader.status().out_of_space)
+                reset(user.leader, PEER_PORT)
+                with suppress(errors.OutcomeUnknownError):
+                    await write
+                await until(lambda: all(each.status().out_of_space for each in world.peers))
+                values = record_moves(user, buffer, 3)
+                with suppress(*TRANSIENT):  # it succeeds if the latest snapshot is current
+                    await user.at(peer, "TakeSnapshot")
+                await asyncio.sleep(METRICS_CALL_S + 0.5)
+        await recovered(world)
+    has(buffer.counters, acknowledged=3)
+    await check_window(user, values)
+    same(len(await listed(user.client.tasks.list(task_type=name))), 1)
+    await retried(partial(user.at, peer, "TakeSnapshot"))
