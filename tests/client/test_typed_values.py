@@ -238,6 +238,11 @@ def test_a_step_keeps_the_class_of_each_model(hint, value):
     assert repr(as_step(hint, value)) == repr(value)
 
 
+def test_a_step_tells_classes_with_the_same_name_and_fields_apart():
+    values = [model(date, field=DAY)[1], model(str, field=str(DAY))[1]]
+    assert [as_step(Any, each).field for each in values] == [DAY, str(DAY)]
+
+
 def test_the_annotation_wins_over_a_class_that_does_not_fit():
     entry = step_codec(Approved).store(DETAILED)
     assert step_codec(Rejected).load(entry) == REJECTED

@@ -17,14 +17,22 @@ def without_parameters(kind: type[T]) -> type[T]:
     return getattr(kind, "__pydantic_generic_metadata__", {}).get("origin") or kind
 
 
+def _top_level(module: str, name: str) -> Any:
+    # `getattr` could make a lazy module import something.
+    return getattr(sys.modules.get(module), "__dict__", {}).get(name)
+
+
+def has_unique_name(kind: type) -> bool:
+    return _top_level(kind.__module__, kind.__qualname__) is kind
+
+
 def loaded_classes(name: str, base: type[T]) -> list[type[T]]:
     """Returns the subclasses of `base` with this name, the newest first.
 
     There are several if a function defines the class, and has run more than once.
     """
     module, _, qualified_name = name.partition(":")
-    # `getattr` could make a lazy module import something.
-    found: Any = getattr(sys.modules.get(module), "__dict__", {}).get(qualified_name)
+    found = _top_level(module, qualified_name)
     if issubclass(type(found), type) and issubclass(found, base):
         return [found]
     named = [each for each in reversed(_subclasses(base)) if each.__qualname__ == qualified_name]

@@ -4,6 +4,7 @@ A layout describes a piece of JSON. All its keys are optional:
 
     class        the name of the model that the piece stands for
     origin       `Page` for `Page[Essay]`, if that will do in a process without the latter
+    types        a checksum of its fields' types, which tells classes of the same name apart
     unset        its unset fields
     unvalidated  true if only `model_construct` restores it: providers' SDKs validate no response
     metadata     its `SDK_METADATA`
@@ -14,6 +15,7 @@ from __future__ import annotations
 
 import dataclasses
 import math
+import zlib
 from collections import deque
 from collections.abc import Iterable, Mapping
 from typing import Any, TypeAlias
@@ -23,7 +25,12 @@ from pydantic_core import from_json, to_json, to_jsonable_python
 
 from gaia_grpc.client._typed._annotations import imports_on_validation
 from gaia_grpc.client._typed._changes import SCALARS, Changes
-from gaia_grpc.client._typed._classes import class_name, loaded_classes, without_parameters
+from gaia_grpc.client._typed._classes import (
+    class_name,
+    has_unique_name,
+    loaded_classes,
+    without_parameters,
+)
 from gaia_grpc.errors import UndecodableError
 
 Layout: TypeAlias = dict[str, Any]
@@ -51,6 +58,8 @@ class Models:
         plain = _dump(value)
         content = value.root if isinstance(value, RootModel) else value
         layout = {"class": self._remember(type(value)), **self._describe_parts(content, plain)}
+        if not has_unique_name(without_parameters(type(value))):
+            layout["types"] = _types_checksum(type(value))
         if (
             unset := {*type(value).model_fields, *(value.model_extra or ())}
             - value.model_fields_set
@@ -122,8 +131,16 @@ class Models:
                 f"the model {name} is not loaded; import or define it at the top of a module"
             )
         if len(kinds) > 1 and isinstance(plain, dict):  # as from `create_model`
+            kinds = [
+                each for each in kinds if _types_checksum(each) == layout.get("types")
+            ] or kinds
             return min(kinds, key=lambda kind: len(_field_names(kind).keys() ^ plain.keys()))
         return kinds[0]
+
+
+def _types_checksum(kind: type[BaseModel]) -> int:
+    types = {name: field.annotation for name, field in kind.model_fields.items()}
+    return zlib.crc32(repr(types).encode())
 
 
 def _field_names(kind: type[BaseModel]) -> dict[str, str]:
