@@ -1,4 +1,4 @@
-"""What a durable step writes and costs. Its claim reports both to every step that is running."""
+"""The output and cost of a durable step. Its claim reports both to every step that is running."""
 
 from contextvars import ContextVar
 from dataclasses import dataclass, field

@@ -57,7 +57,7 @@ _OWN_TEXTS = {
     ),
     grpc.StatusCode.UNKNOWN: re.compile("^Unexpected <class |^the handler failed"),
 }
-"""What peers of any release, and both transports on either side, write without a reason."""
+"""Texts that peers of any release, and both transports on either side, write without a reason."""
 
 _HTTP_ERROR = re.compile(r"header with status|HTTP status is|RST_STREAM with error code 0\b")
 

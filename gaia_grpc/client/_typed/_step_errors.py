@@ -32,9 +32,9 @@ from gaia_grpc.client.attempts import LOG
 from gaia_grpc.errors import FieldViolation, GaiaError
 
 MAX_TEXT_CHARACTERS = 8_192
-"""Of a message, and of each attribute that is not a model."""
+"""The limit for a message, and for each attribute that is not a model."""
 MAX_ERROR_CHARACTERS = 32_768
-"""Of all texts of an error, including the members of a group."""
+"""The limit for all texts of an error, including the members of a group."""
 SHORT_TEXT_CHARACTERS = 200
 MAX_GROUP_MEMBERS = 100
 RETRY_HEADERS = ("retry-after", "retry-after-ms")
