@@ -43,6 +43,15 @@ UNWRAPPED_TEXTS = """[...document.querySelectorAll("[data-languages] body *")]
     .flatMap(({ childNodes }) => (childNodes.length > 1 ? [...childNodes] : []))
     .filter((node) => node instanceof Text && node.data.trim())
     .map((node) => node.data)"""
+# Translators also change these attributes. A name or an answer in one is recognised by its
+# protected copy nearby.
+UNPROTECTED_LABELS = """["title", "aria-label", "placeholder"].flatMap((attribute) =>
+    [...document.querySelectorAll(`body [${attribute}]`)]
+        .filter((each) => each.translate)
+        .flatMap((each) => [...each.parentNode.querySelectorAll("[translate=no]")]
+            .map((copy) => [each.getAttribute(attribute), copy.textContent.trim()]))
+        .filter(([label, text]) => text.length > 2 && ` ${label}`.endsWith(` ${text}`))
+        .map(([label]) => label))"""
 
 
 def find_chromium(*, full: bool = False) -> str:
@@ -147,11 +156,18 @@ async def find_violations(page):
     )
 
 
-async def check_access(page: Page) -> None:
-    """Checks with axe-core that everybody can use the page as it is now: wide and light, narrow and
-    dark. Also checks that a translator would leave no text outdated."""
+async def check_translation(page: Page) -> None:
+    """Checks that a translator would leave no text outdated, and change no name in a label."""
     unwrapped = await page.evaluate(UNWRAPPED_TEXTS)
     assert not unwrapped, f"a component returns text without an element: {unwrapped}"
+    labels = await page.evaluate(UNPROTECTED_LABELS)
+    assert not labels, f"a translator would change the names or answers in {labels}"
+
+
+async def check_access(page: Page) -> None:
+    """Checks with axe-core that everybody can use the page as it is now: wide and light, narrow and
+    dark. Also checks that the page can be translated."""
+    await check_translation(page)
     for width, scheme in ((390, "dark"), (1440, "light")):
         await page.set_viewport_size({"width": width, "height": 900})
         await page.emulate_media(color_scheme=scheme)

@@ -31,7 +31,7 @@ TRANSLATED = """async (module) => {
     });
     const Roots = ({ text }) => html`<i />${text}`;
     return ["a", "b", null, "c"].map((text) => {
-        render(html`<p>${text}</p><label>${text}<input />${[text]}</label>
+        render(html`<p translate=${false}>${text}</p><label>${text}<input />${[text]}</label>
             <p><${Roots} text=${text} /></p><select><option>${text}</option></select>
             <svg><text>${text}</text></svg><p>${text === "b" ? html`<b>b</b>` : text}</p>
             ${text === "a" ? html`<q translate="no">-x</q>` : html`<q>-x</q>`}

@@ -21,7 +21,7 @@ function withTranslate(type, props) {
   const { translate, ...others } = props ?? {};
   const value = type === "code" || type === "pre" || type === "kbd" ? "no" : translate;
   // No property has this spelling, so Preact sets the attribute, and removes it from a reused element.
-  return value ? { ...others, TRANSLATE: value } : props;
+  return value ? { ...others, TRANSLATE: value } : others;
 }
 
 /**

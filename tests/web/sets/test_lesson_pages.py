@@ -32,7 +32,7 @@ from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import MAX_JOINED
 from tests.files.test_question_banks import MOODLE, bank
 from tests.support.quick_run import few, spread
-from tests.web.browser import AXE, check_access, open_browser, visit
+from tests.web.browser import AXE, check_access, check_translation, open_browser, visit
 from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, begin_ice, go_on, make_room
 from tests.web.support import open_socket
 
@@ -260,6 +260,7 @@ async def test_grid_board_projector_and_table_agree_on_how_the_class_did(school)
         await expect(page.locator(".seen bdi")).to_have_text(["Chloé", "Linh", "Emma O.", "Mia 2"])
         await expect(page.get_by_role("alert")).to_contain_text("Listed more than once: Mia.")
         await page.get_by_label("Name of Mia").fill("Mia B.")
+        await check_translation(page)
         await expect(page.locator(".seen bdi").last).to_have_text("Mia")
 
 
@@ -448,6 +449,7 @@ async def test_a_teacher_frees_a_name_saves_the_grid_and_changes_and_deletes_her
         page.on("dialog", lambda dialog: dialog.accept())
         wrote = ["right: 0,92 try 2", f"to mark {WICKED}", "handed in: =1+1"]
         await expect(cells(page, "Ana")).to_have_text(wrote)
+        await check_translation(page)
         await press(page, "Ana")
         await press(page, "Wrong")
         await expect(cells(page, "Ana").nth(1)).to_have_text(f"wrong: {WICKED}")

@@ -13,7 +13,7 @@ from playwright.async_api import expect
 
 from gaia_grpc.errors import FailedPreconditionError
 from gaia_grpc.testing import Cluster, WebProcess
-from tests.web.browser import visit
+from tests.web.browser import check_translation, visit
 from tests.web.sets.ice import QUESTIONS, SETTINGS, make_room
 from tests.web.sets.test_lesson_pages import GO, cells, phone, press, school  # noqa: F401
 from tests.web.support import open_socket
@@ -116,6 +116,7 @@ async def test_in_the_next_lesson_a_lost_phone_is_forgotten_and_new_devices_are_
         room.keys |= {name: secrets.token_hex(16) for name in ("Cem", "Dua")}
         await room.join("Ben", "Cem", "Dua")
         await expect(page.locator(".confirm bdi")).to_have_text(["Ben", "Cem", "Dua"])
+        await check_translation(page)
         await press(page, "Confirm Cem")
         await expect(page.locator(".confirm bdi")).to_have_text(["Ben", "Dua"])
         assert await readers() == ["Ana", "Cem"]

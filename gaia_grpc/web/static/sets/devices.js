@@ -28,7 +28,9 @@ export function Confirm({ socket, found, classroomId, look }) {
       ${waiting.length > 1 && html`<button class="main" onClick=${confirm(waiting)}>${words.confirmAll}</button>`}
       ${waiting.map((each) => {
         const name = nameOf(each.studentId);
-        return html`<button key=${each.studentId} aria-label=${words.confirm(name)} onClick=${confirm([each])}>${withName(waiting.length > 1 ? String : words.confirm, name)}</button>`;
+        return html`<button key=${each.studentId} aria-label=${words.confirm(name)} translate="no" onClick=${confirm([each])}>
+          <span translate="yes">${withName(waiting.length > 1 ? String : words.confirm, name)}</span>
+        </button>`;
       })}
     </div>
   </section>`;

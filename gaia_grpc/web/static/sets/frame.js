@@ -1,5 +1,5 @@
 // What the pages of sets share: the bar, the cover, refusals, and the button that draws a code.
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 import { Cover, covered, setCovered, useCover } from "../board/cover.js";
 import { clock, room } from "../board/data.js";
 import { icon } from "../board/draw.js";
@@ -117,9 +117,10 @@ export function Nameless({ found, classroomId }) {
 /** @param {{ title: string, isName?: boolean, dismiss?: string, onClose: () => void, children: Children }} props */
 export function Dialog({ title, isName = false, dismiss = common.close, onClose, children }) {
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  const headingId = useId();
   useLayoutEffect(() => dialog.current?.showModal(), []);
-  return html`<dialog ref=${dialog} onClose=${onClose} aria-label=${title}>
-    <header><h2 translate=${isName && "no"}>${title}</h2><button class="bare" onClick=${() => dialog.current?.close()}>${dismiss}</button></header>
+  return html`<dialog ref=${dialog} onClose=${onClose} aria-labelledby=${headingId}>
+    <header><h2 id=${headingId} translate=${isName && "no"}>${title}</h2><button class="bare" onClick=${() => dialog.current?.close()}>${dismiss}</button></header>
     ${children}
   </dialog>`;
 }

@@ -126,7 +126,7 @@ function Change(props) {
     const isLeaving = leaving.includes(id);
     return html`<li key=${id} class="do">
       <input value=${entryOf(typed, id) ?? name} placeholder=${name ? "" : fullNameOf(id)} aria-label=${words.nameOf(fullNameOf(id))} maxlength=${LONGEST_NAME} required=${isOwn}
-        disabled=${isLeaving} autocomplete="off" dir="auto" onInput=${(/** @type {FieldEvent} */ event) => setTyped({ ...typed, [id]: event.target.value })} />
+        disabled=${isLeaving} autocomplete="off" dir="auto" translate="no" onInput=${(/** @type {FieldEvent} */ event) => setTyped({ ...typed, [id]: event.target.value })} />
       ${
         isOwn &&
         html`<button type="button" class="bare" onClick=${() => setLeaving(isLeaving ? leaving.filter((each) => each !== id) : [...leaving, id])}>

@@ -86,7 +86,8 @@ function Cell({ width, tries, isExpired, isWriting }) {
     numberOf(tries, counted),
     counted.deletedTries ? words.textDeleted : shown(counted.text),
   ];
-  return html`<td class=${`${width} ${outcomeOf(counted)}`} title=${text}><div>
-    <${Sign} answer=${counted} /> <span class=${counted.deletedTries ? "wrote gone" : "wrote"} dir="auto" translate=${counted.deletedTries ? "yes" : "no"}>${text}</span>${number > 1 && html` <small>${words.attempt(number)}</small>`}
+  const translate = counted.deletedTries ? "yes" : "no";
+  return html`<td class=${`${width} ${outcomeOf(counted)}`} title=${text} translate=${translate}><div translate="yes">
+    <${Sign} answer=${counted} /> <span class=${counted.deletedTries ? "wrote gone" : "wrote"} dir="auto" translate=${translate}>${text}</span>${number > 1 && html` <small>${words.attempt(number)}</small>`}
   </div></td>`;
 }
