@@ -323,7 +323,7 @@ def markdown(report: Report) -> str:
             "",
             "## Cost of one operation",
             "",
-            "| figure | CPU of 3 peers | CPU of the client | log bytes | peak memory of a peer |",
+            "| figure | CPU of servers | CPU of the client | log bytes | peak memory of a peer |",
             "| --- | --- | --- | --- | --- |",
         ]
         for each in with_costs:
