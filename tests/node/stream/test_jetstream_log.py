@@ -82,8 +82,12 @@ async def test_entries_come_once_and_in_order_whenever_they_were_appended(nats, 
 
 
 async def test_b28_a_lost_end_is_noticed_although_others_filled_it(nats, connect, tmp_path):
-    server, writer, seen = nats.servers["s1"], await connect(nats.url), []
+    server, seen = nats.servers["s1"], []
+    await connect(nats.url)  # creates the stream
+    server.kill()  # a running server deletes folders in the background, which breaks the copy
     shutil.copytree(server.data_dir, tmp_path / "before")
+    nats.start()
+    writer = await connect(nats.url, create=False)
     with Network() as network:
         reader = await connect("nats://" + network.link("n1", "s1", server.address))
         await reader.follow(1, seen.append)
