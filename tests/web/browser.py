@@ -125,8 +125,8 @@ async def visit(
     visitor = Visitor(context, await context.new_page())
     await visitor.page.goto(link)
     yield visitor
-    assert visitor.errors == []
-    assert visitor.hosts == {"127.0.0.1"}
+    assert visitor.errors == [], visitor.errors
+    assert visitor.hosts == {"127.0.0.1"}, visitor.hosts
     await context.close()
 
 

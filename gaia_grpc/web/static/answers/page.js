@@ -1,7 +1,7 @@
 // /class/ID/answers and /class/ID/answers/QUESTION: a teacher marks written answers.
 import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { Cover, covered, setCovered, useCover } from "../board/cover.js";
-import { clock, room } from "../board/data.js";
+import { clock } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { inRoom, served } from "../board/names.js";
 import { answersAddress, classAddress, hasNamesake, pageAddress, studentAddress } from "../cell.js";
@@ -39,7 +39,6 @@ export function Page({ parts: [classroomId, questionId], socket, state, go }) {
   useCover(socket);
   useEffect(() => void (document.title = `${className} · ${words.title}`), [className]);
   useLayoutEffect(() => {
-    room.value = null; // the cover would show the sum of the class that was open before
     served.value = found?.names ?? {};
     inRoom.value = found?.classroom?.studentIds ?? [];
   }, [found?.names, found?.classroom]);

@@ -97,11 +97,10 @@ export function takeAlert(alert) {
   if (known && Number(known.lastSequence) < Number(alert.lastSequence)) alerts.value = withAlerts(alerts.value, { event: { alert } });
 }
 
-// Follows the students of one class.
+// Follows the students of one class. Returns a function that ends it.
 export function followRoom(socket, classroomId) {
-  room.value = null;
   refused.value = "";
-  return follow(socket, { topic: "classroom", classroom_id: classroomId }, (message) => {
+  const stop = follow(socket, { topic: "classroom", classroom_id: classroomId }, (message) => {
     const known = message.type === "snapshot" ? {} : room.value;
     room.value = {
       classroomId,
@@ -115,6 +114,10 @@ export function followRoom(socket, classroomId) {
     };
     if (message.names) serveNames();
   });
+  return () => {
+    stop();
+    room.value = null; // the next page, or its cover, would show outdated records
+  };
 }
 
 // Returns the visits of several lists, each once and the newest first.

@@ -1,10 +1,10 @@
 // The teacher's classes in other cells. Each cell has a socket of its own, since ids, cursors and time
 // mean something in one cell only. So a cell that fails holds up no other.
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
 import { cell, classAddress } from "../cell.js";
 import { ROOT } from "../root.js";
 import { GaiaSocket, merge } from "../socket.js";
+import { useSubscription } from "../subscription.js";
 import { byName } from "../words.js";
 import { changed, me, withAlerts } from "./data.js";
 import { hear } from "./tell.js";
@@ -14,7 +14,7 @@ const elsewhere = signal(new Map()); // cell -> { socket, classes, active, alert
 // Follows the other cells while the page is shown.
 export function useElsewhere(socket, state) {
   const names = state.value.cells ? ["", ...state.value.cells].filter((name) => name !== cell) : [];
-  useEffect(() => {
+  useSubscription(() => {
     elsewhere.value = new Map();
     const sockets = names.map((name) => follow(socket, name));
     return () => sockets.forEach((each) => each.close());

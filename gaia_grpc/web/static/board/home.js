@@ -4,6 +4,7 @@ import { useEffect } from "preact/hooks";
 import { cell, classAddress, pageAddress } from "../cell.js";
 import { Waiting } from "../entry.js";
 import { html } from "../html.js";
+import { useSubscription } from "../subscription.js";
 import { home as words, sets } from "../words.js";
 import { active, allowed, classes, followClasses, me, refused } from "./data.js";
 import { useElsewhere, withElsewhere } from "./elsewhere.js";
@@ -13,7 +14,7 @@ const unlisted = signal(new Set()); // classes that have alerts, but no list of 
 
 export function Page({ socket, state, go }) {
   useElsewhere(socket, state);
-  useEffect(
+  useSubscription(
     () =>
       socket.subscribe({ topic: "alerts" }, ({ alerts, event }) => {
         const found = [...(alerts ?? []), ...(event ? [event.alert] : [])].map((each) => each.classroomId);
@@ -21,7 +22,7 @@ export function Page({ socket, state, go }) {
       }),
     [],
   );
-  useEffect(() => {
+  useSubscription(() => {
     document.title = words.title;
     return followClasses(socket);
   }, [me.value]);

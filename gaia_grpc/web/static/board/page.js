@@ -9,6 +9,7 @@ import { Confirm } from "../sets/devices.js";
 import { restraintsOf } from "../sets/lead.js";
 import { areAtHome, classLine, standingsOf, usesOwnPage } from "../sets/presence.js";
 import { hardQuestions, triesOf } from "../sets/progress.js";
+import { useSubscription } from "../subscription.js";
 import { board as words, byName, common, exactTimeOf, sets, term, timeOf } from "../words.js";
 import { Cover, covered, setCovered, useCover } from "./cover.js";
 import {
@@ -51,9 +52,9 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
     };
   }, []);
   useEffect(() => moveTime(socket), [state.value.live]); // the first one comes at once
-  useEffect(() => followClasses(socket), [me.value]);
+  useSubscription(() => followClasses(socket), [me.value]);
   useElsewhere(socket, state);
-  useEffect(() => followRoom(socket, classroomId), [classroomId]);
+  useSubscription(() => followRoom(socket, classroomId), [classroomId]);
   const found = useSet(socket, classroomId);
   const work = found?.sets ? found : null; // the open sets, if the cluster has sets
   const tries = useMemo(() => work && triesOf(work.answers), [work]);
@@ -64,7 +65,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   // A class that is new to the teacher may have alerts already, so it needs a new snapshot.
   const meant = isMine ? [...classes.value.keys()] : [classroomId];
   const filterKey = isMine === null ? "" : JSON.stringify([filter, meant]);
-  useEffect(() => (filterKey ? followAlerts(socket, filter, meant) : undefined), [filterKey]);
+  useSubscription(() => (filterKey ? followAlerts(socket, filter, meant) : undefined), [filterKey]);
 
   // Nothing is said until all of it has come: a list that is missing would look like an empty one.
   const isKnown = Boolean(room.value?.classroomId === classroomId && alertsKnown.value.has(classroomId) && time.value);

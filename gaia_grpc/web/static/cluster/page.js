@@ -4,6 +4,7 @@ import { inCell } from "../cell.js";
 import { Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { entryOf } from "../stored.js";
+import { useSubscription } from "../subscription.js";
 import { cluster as words, common, exactTimeOf, timeOf } from "../words.js";
 import { Apps } from "./apps.js";
 import { concerns } from "./concerns.js";
@@ -21,7 +22,7 @@ import { judge, readPeers, Verdict } from "./verdict.js";
 const LOST_MS = 10000; // shorter breaks are no news
 
 export function Page({ parts: [table, taskId], socket, state, go }) {
-  useEffect(() => followCluster(socket), []);
+  useSubscription(() => followCluster(socket), []);
   useEffect(() => void document.querySelector(".bar [aria-current]")?.scrollIntoView({ block: "nearest", inline: "nearest" }), [table]);
   const peers = cluster.value && readPeers(cluster.value);
   useEffect(() => {

@@ -1,7 +1,7 @@
 // The long tables: /cluster/apps, /cluster/tasks, /cluster/limits, /cluster/sessions and /cluster/settings.
 import { signal } from "@preact/signals";
-import { useEffect } from "preact/hooks";
 import { html } from "../html.js";
+import { useSubscription } from "../subscription.js";
 import { cluster as words } from "../words.js";
 import { filterIn, taskAddress, tasksAddress } from "./addresses.js";
 import { AppTable } from "./apps.js";
@@ -17,7 +17,7 @@ const settings = signal(null);
 
 function TaskTable({ socket, go, search }) {
   const filter = filterIn(search);
-  useEffect(() => followList(socket, { topic: "tasks", ...filter }, "tasks", tasks), [search]);
+  useSubscription(() => followList(socket, { topic: "tasks", ...filter }, "tasks", tasks), [search]);
   const types = new Set([...(cluster.value?.queue.types ?? []).map((each) => each.taskType), filter.task_type].filter(Boolean));
   const holders = new Set([...[...(sessions.value?.values() ?? [])].filter((each) => each.claimedTasks).map((each) => each.sessionId), filter.claimed_by].filter(Boolean));
   const select = (name, label, values) => html`<label>${label}
@@ -58,7 +58,7 @@ const Again = ({ socket, taskId }) => html`<button
 const SessionTable = () => html`<${Sessions} sessions=${sessions.value} all=${true} />`;
 
 function SettingTable({ socket }) {
-  useEffect(() => followList(socket, { topic: "settings" }, "settings", settings), []);
+  useSubscription(() => followList(socket, { topic: "settings" }, "settings", settings), []);
   return html`<section aria-labelledby="settings">
     <h1 id="settings">${words.settings}</h1>
     <p>${words.settingsHelp}</p>

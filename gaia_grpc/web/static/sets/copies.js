@@ -3,6 +3,7 @@ import { useEffect, useState } from "preact/hooks";
 import { classes, followClasses } from "../board/data.js";
 import { pageAddress } from "../cell.js";
 import { html } from "../html.js";
+import { useSubscription } from "../subscription.js";
 import { sets as words } from "../words.js";
 import { useAct } from "./data.js";
 import { Dialog, Refusal } from "./frame.js";
@@ -16,7 +17,7 @@ const MAX_CLASSES = 50; // the web process searches no more
  * @param {BodyProps} props
  */
 function useClasses({ socket, classroomId, className }) {
-  useEffect(() => followClasses(socket), []);
+  useSubscription(() => followClasses(socket), []);
   const known = /** @type {Map<string, Classroom> | null} */ (classes.value);
   return new Map([...(known ?? [])].map(([id, each]) => [id, each.name || id])).set(
     classroomId,

@@ -1,7 +1,7 @@
 // What the pages of sets share: the bar, the cover, refusals, and the button that draws a code.
 import { useEffect, useId, useLayoutEffect, useRef } from "preact/hooks";
 import { Cover, covered, setCovered, useCover } from "../board/cover.js";
-import { clock, room } from "../board/data.js";
+import { clock } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { inRoom, served } from "../board/names.js";
 import { classAddress, pageAddress } from "../cell.js";
@@ -27,7 +27,6 @@ export function Frame({ Body, classroomId, setId, ...others }) {
     document.title = `${className} · ${set?.title ?? words.title}`;
   }, [className, set?.title]);
   useLayoutEffect(() => {
-    room.value = null; // the cover would show the sum of the class that was open before
     served.value = found?.names ?? {};
     /** @type {{ value: string[] }} */ (inRoom).value = found?.classroom?.studentIds ?? [];
   }, [found?.names, found?.classroom]);

@@ -1,11 +1,12 @@
 // /names makes a class from pasted names; /names/CLASS changes one.
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { allowed, chosenId, followClasses, me } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { fullNameOf } from "../board/names.js";
 import { inCell, pageAddress } from "../cell.js";
 import { html } from "../html.js";
 import { entryOf } from "../stored.js";
+import { useSubscription } from "../subscription.js";
 import { answers, board, byName, common, sets as words } from "../words.js";
 import { membersOf, useAct } from "./data.js";
 import { Bar, Frame, NotYet, Refusal } from "./frame.js";
@@ -40,7 +41,7 @@ const Title = ({ value }) => html`<label><b>${words.className}</b>
 function Create({ socket, state, go }) {
   const action = useAct(socket, "");
   const field = useNames(socket);
-  useEffect(() => {
+  useSubscription(() => {
     document.title = words.newClass;
     return followClasses(socket);
   }, []);

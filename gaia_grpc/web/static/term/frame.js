@@ -1,7 +1,7 @@
 // What the pages of records share: their subscription, the bar, the cover, print and export.
 import { useEffect, useState } from "preact/hooks";
 import { Cover, covered, setCovered, useCover } from "../board/cover.js";
-import { ownerId, room } from "../board/data.js";
+import { ownerId } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { inRoom, served } from "../board/names.js";
 import { classAddress, pageAddress, termAddress } from "../cell.js";
@@ -10,6 +10,7 @@ import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { pathOf } from "../root.js";
 import { merge } from "../socket.js";
+import { useSubscription } from "../subscription.js";
 import { board, common, sets, term as words } from "../words.js";
 import { lessonOf } from "./figures.js";
 import { Legend } from "./plots.js";
@@ -18,9 +19,8 @@ import { Legend } from "./plots.js";
 export function useRecords(socket, request) {
   const key = JSON.stringify(request);
   const [found, setFound] = useState(null);
-  useEffect(() => {
+  useSubscription(() => {
     let known = {};
-    room.value = null; // the cover would show the sum of the class that was open before
     return socket.subscribe(request, (message) => {
       if (message.type === "error") return setFound({ key, refusal: message.message });
       const names = { ...(message.type === "snapshot" ? {} : known.names), ...message.names };
