@@ -101,6 +101,8 @@ class Peers:
     async def run_for(self, length_ms):
         """Lets time pass while the peers run, as if the leader had ticked through it."""
         time = engine_of(await self._leader()).time
+        # A comparison of the clocks that spans the jump would mix times from before and after it.
+        await until(lambda: time.real._check is None)
         time.clock.start(time.now_ms() + length_ms)
         self.clock.now_ms += length_ms
         await self.propose(advance_time={})
