@@ -131,6 +131,13 @@ def to_gaia_error(error: grpc.aio.AioRpcError) -> GaiaError:
     )
 
 
+def is_proxy_response(error: BaseException | None) -> bool:
+    """Returns whether a proxy responded. Its 502 or 503 has the reason of a lost connection."""
+    return isinstance(error, OutcomeUnknownError) and (
+        error.instance_reason == PROXY_ERROR or _HTTP_ERROR.search(error.message) is not None
+    )
+
+
 def _is_from_proxy(code: grpc.StatusCode, text: str) -> bool:
     """Returns whether a status without a reason comes from neither a peer nor gRPC itself."""
     if code.name in ("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"):

@@ -9,6 +9,7 @@ from contextlib import AsyncExitStack
 from itertools import count
 from pathlib import Path
 
+import httpx
 import pytest
 
 from gaia_grpc.cli.connect import require_matching_tls
@@ -176,11 +177,22 @@ async def test_a_result_and_an_alert_outlast_a_restart_of_traefik(secure, tmp_pa
             pass
 
 
-async def test_traefik_without_peers_is_not_mistaken_for_a_secure_cluster(tmp_path, capsys):
+async def until_status(address, status):
+    async with asyncio.timeout(PATIENCE_S), httpx.AsyncClient(trust_env=False) as http:
+        while (await http.get(f"http://{address}", timeout=PATIENCE_S)).status_code != status:  # noqa: ASYNC110
+            await asyncio.sleep(0.05)
+
+
+@pytest.mark.parametrize("status", [404, 502, 503])
+async def test_traefik_without_peers_is_not_mistaken_for_a_secure_cluster(tmp_path, capsys, status):
     """It also accepts TLS on an open port, with a certificate of its own."""
     folder, [port, *unused] = tmp_path / "proxy", free_ports(4)
     command = configure(TRAEFIK, [f"127.0.0.1:{each}" for each in unused], folder, None, port)
+    shipped = (folder / "gaia.yml").read_text()
+    routes = {404: "", 502: re.sub("healthCheck: .*", "", shipped), 503: shipped}
+    (folder / "gaia.yml").write_text(routes[status])
     async with running(command, folder, port) as address:
+        await until_status(address, status)  # it listens before it has loaded its routes
         assert await asyncio.to_thread(main, ["tasks", "list", "--cluster", address]) == 1
         await asyncio.to_thread(require_matching_tls, [address])  # or `gaia web` would not start
     assert "no healthy peer" in capsys.readouterr().err
