@@ -35,6 +35,15 @@ groups:
           summary: The leader does not reach the member {{ $labels.member }}.
           description: Check its process, then the network between the machines.
 
+      - alert: GaiaPeerStoresNothing
+        expr: gaia_raft_member_storing == 0 and gaia_raft_member_reachable == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.member }} responds, but stores no entries.
+          description: Its disk is full or hangs, or it still gets a snapshot. `gaia doctor` says which.
+
       - alert: GaiaPeerLags
         expr: gaia_raft_member_lag_entries > 10000
         for: 5m
@@ -59,6 +68,15 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is full.
           description: The peer refuses writes. Free some space; a restart is not needed.
+
+      - alert: GaiaDiskHangs
+        # An idle cluster writes once a minute, so this fires within two.
+        expr: gaia_log_write_stalled_seconds > 15
+        labels:
+          severity: critical
+        annotations:
+          summary: A write to the disk of {{ $labels.instance }} has not finished for {{ $value | humanizeDuration }}.
+          description: The peer stores nothing. Check the disk, or replace the peer.
 
       - alert: GaiaDiskSpaceLow
         expr: >-
@@ -232,7 +250,8 @@ groups:
           description: "`gaia doctor` on their machine says why."
 
       - alert: GaiaPagesCertificateExpires
-        expr: probe_ssl_earliest_cert_expiry{app="gaia-web"} - time() < 30 * 86400
+        # Certbot renews with a third of the lifetime left: 15 days for a certificate of 45.
+        expr: probe_ssl_earliest_cert_expiry{app="gaia-web"} - time() < 10 * 86400
         for: 1h
         labels:
           severity: warning

@@ -20,6 +20,7 @@ from gaia_grpc.cli.connect import (
 )
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
 from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
+from gaia_grpc.cli.status_view import describe_not_storing, find_not_storing, stores_entries
 from gaia_grpc.cli.upkeep.peers import release_of
 from gaia_grpc.common.addresses import split_target
 from gaia_grpc.common.credentials import VARIABLE, find_credentials
@@ -167,11 +168,16 @@ def remove_peer(
     if node_id not in members:
         raise NotFoundError(f"no peer {node_id}; the members are {', '.join(members)}")
     voters = [each for each in status.peers if each.voter and each.node_id != node_id]
-    silent, left = [each.node_id for each in voters if not each.reachable], len(voters)
-    if silent and 2 * len(silent) >= left:
+    # The leader checks this too, but not before 0.9.0, and it must come before the hint at --yes.
+    failed, left = [each for each in voters if not stores_entries(each)], len(voters)
+    if failed and 2 * len(failed) >= left:
+        names = ", ".join(each.node_id for each in failed)
+        cause = f"the leader does not reach {names}; start"
+        if any(each.reachable for each in failed):
+            cause = f"no new entries are stored at {names}; repair"
         raise ConfigError(
-            f"without {node_id} the cluster would have no majority, since the leader does not "
-            f"reach {', '.join(silent)}; start or remove that first"
+            f"without {node_id} the cluster would have no majority, since {cause} or remove that "
+            "first"
         )
     if left < 3 and not yes:
         raise ConfigError(
@@ -240,3 +246,5 @@ def _print_members(status: cluster_pb2.GetStatusResponse) -> None:
         ),
         "no members",
     )
+    for name in find_not_storing([status]):
+        print(describe_not_storing(name))

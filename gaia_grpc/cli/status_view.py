@@ -35,6 +35,8 @@ def own_problem(answer: cluster_pb2.GetStatusResponse) -> str:
     name = answer.node_id
     if answer.disk_full:
         return f"the disk of {name} is full: free some space"
+    if answer.stalled_write_ms:
+        return f"the disk of {name} hangs: {describe_stall(answer)}"
     if not answer.loading or answer.role == PEER_ROLE_REPLICA:  # that may be waiting for NATS
         return ""
     if any(member.peer_uuid == answer.peer_uuid for member in answer.peers):
@@ -42,6 +44,32 @@ def own_problem(answer: cluster_pb2.GetStatusResponse) -> str:
     return (
         f"{name} is not a member of a cluster yet: start the other founding peers, or add it "
         "with `gaia peers add`"
+    )
+
+
+def describe_stall(answer: cluster_pb2.GetStatusResponse) -> str:
+    return (
+        f"a write has not finished for {answer.stalled_write_ms / 1000:.0f} s; check the disk, or "
+        "replace the peer (docs/operators/recovery.md)"
+    )
+
+
+def stores_entries(member: cluster_pb2.PeerStatus) -> bool:
+    """Judges a member in the leader's status. Leaders before 0.9.0 tell only whom they reach."""
+    return member.reachable and not member.stores_nothing
+
+
+def find_not_storing(living: Sequence[cluster_pb2.GetStatusResponse]) -> list[str]:
+    """Returns the members that respond to the leader, but store no entries."""
+    leaders = [answer for answer in living if answer.leader_id == answer.node_id]
+    members = (member for answer in leaders for member in answer.peers)
+    return sorted({each.node_id for each in members if each.reachable and each.stores_nothing})
+
+
+def describe_not_storing(name: str) -> str:
+    return (
+        f"{name} responds, but stores no entries: unless its log says that it gets a snapshot, "
+        "check its disk"
     )
 
 

@@ -171,8 +171,7 @@ def grant_reads(core: Core, leader: Leader) -> None:
 def report_snapshot(core: Core, leader: Leader, peer: NodeId, *, delivered: bool) -> None:
     """Notes how the transfer ended that a `SnapshotRequest` asked for.
 
-    A failed one is tried again, but not before the next heartbeat: a full disk at the other end
-    must not make a busy loop.
+    A failed one is tried again, but not before the next heartbeat, which prevents a busy loop.
     """
     progress = leader.progress_of.get(peer)
     if progress is None or progress.state is not ProgressState.SNAPSHOT:

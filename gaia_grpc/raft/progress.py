@@ -44,6 +44,8 @@ class PeerProgress:
     heard_ticks_ago: int
     snapshot_index: Index = Index(0)
     """Last index of the snapshot on its way; 0 if there is none."""
+    stored_ticks_ago: int = 0
+    """Time since the follower last stored an entry, or confirmed that none was waiting for it."""
 
 
 @dataclass(slots=True)
@@ -81,6 +83,11 @@ class Progress:
     """The tick count at the last response that confirmed none of the entries under way.
 
     It counts for check-quorum (thesis 6.2), but a follower that stores nothing is not healthy."""
+    last_stored_ticks: int = field(init=False)
+    """The tick count at the last response that confirmed new entries, or all that there are."""
+
+    def __post_init__(self) -> None:
+        self.last_stored_ticks = self.last_heard_ticks
 
     @property
     def last_response_ticks(self) -> int:
@@ -91,6 +98,9 @@ class Progress:
             self.last_busy_ticks = now_ticks
         else:
             self.last_heard_ticks = now_ticks
+            is_news = response.match_index > self.match_index
+            if response.success and (is_news or self.state is ProgressState.REPLICATE):
+                self.last_stored_ticks = now_ticks
 
     def went_back(self, refusal: AppendResponse) -> bool:
         """Whether the follower has less than it confirmed, as after an older copy of its disk.
@@ -187,6 +197,7 @@ class Progress:
             len(self.window),
             now_ticks - self.last_heard_ticks,
             self.snapshot_index if self.state is ProgressState.SNAPSHOT else Index(0),
+            now_ticks - self.last_stored_ticks,
         )
 
     def _replicate(self) -> None:

@@ -149,7 +149,8 @@ class SnapshotStore(Protocol):
     def incoming(self, meta: SnapshotMeta, size_bytes: int, sha256: bytes) -> IncomingSnapshot:
         """Starts a transfer, or continues an interrupted one of the same snapshot.
 
-        Ends one that is still open. Raises like `SnapshotWriter.write`.
+        Ends one that is still open. Raises like `SnapshotWriter.write`, also if the snapshot is
+        larger than the free space. A transfer that finds no space leaves no file.
         """
         ...
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import errno
 import fcntl
 import os
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Protocol
@@ -97,6 +98,10 @@ class Files(Protocol):
         """Returns all names, sorted."""
         ...
 
+    def free_bytes(self) -> int | None:
+        """Returns the free space; None if the file system does not tell."""
+        ...
+
     def create(self, name: str) -> File:
         """Creates an empty file; replaces one of that name."""
         ...
@@ -178,6 +183,13 @@ class SystemFiles:
 
     def names(self) -> list[str]:
         return sorted(os.listdir(self._path))
+
+    def free_bytes(self) -> int | None:
+        try:
+            usage = shutil.disk_usage(self._path)
+        except OSError:
+            return None
+        return usage.free if usage.total else None
 
     def create(self, name: str) -> SystemFile:
         """Creates the file with mode 0600: a snapshot holds all data of the cluster."""

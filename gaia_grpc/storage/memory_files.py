@@ -141,6 +141,9 @@ class MemoryFiles:
     def names(self) -> list[str]:
         return sorted(self._names)
 
+    def free_bytes(self) -> int | None:
+        return 0 if self.full else None
+
     def create(self, name: str) -> MemoryFile:
         self.step("create", name)
         if self.full:

@@ -9,12 +9,18 @@ from __future__ import annotations
 import hashlib
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
-from gaia_grpc.errors import StorageDamagedError, StorageError, StorageFailedError, invariant
+from gaia_grpc.errors import (
+    StorageDamagedError,
+    StorageError,
+    StorageFailedError,
+    StorageFullError,
+    invariant,
+)
 from gaia_grpc.raft.types import SnapshotMeta
 from gaia_grpc.storage.api import SnapshotInfo
-from gaia_grpc.storage.files import File, Files, translate_os_error
+from gaia_grpc.storage.files import File, Files, is_full, translate_os_error
 from gaia_grpc.storage.snapshot_file import (
     BlockWriter,
     Layout,
@@ -185,7 +191,8 @@ class Incoming:
         self._open = True
         self._unsynced_bytes = 0
         self._block_bytes = block_bytes
-        self._file, self._blocks = self._begin()
+        with self._removing_if_full():
+            self._file, self._blocks = self._begin()
 
     def _begin(self) -> tuple[File, BlockWriter]:
         meta = self._info.meta
@@ -196,6 +203,7 @@ class Incoming:
             file = None
         if file is not None:
             try:
+                self._check_space(file.size_bytes)
                 if file.read(0, len(header)) == header:
                     blocks = resume(file, meta, self._block_bytes, self._where)
                     if blocks.size_bytes <= self._info.size_bytes:
@@ -204,6 +212,8 @@ class Incoming:
                 file.close()
                 raise
             file.close()
+        else:
+            self._check_space(0)
         file = self._files.create(self._name)
         try:
             file.write(0, header)
@@ -212,6 +222,26 @@ class Incoming:
             raise
         layout = layout_for(meta, self._block_bytes)
         return file, BlockWriter(file, layout, hashlib.sha256(), 0)
+
+    def _check_space(self, present_bytes: int) -> None:
+        """Refuses a snapshot that can't fit, before it fills the disk or its part is read again."""
+        free_bytes, size_bytes = self._files.free_bytes(), self._info.size_bytes
+        if free_bytes is not None and free_bytes + present_bytes < size_bytes:
+            self._files.remove(self._name)
+            raise StorageFullError(
+                f"{self._files.where}: no space for a snapshot of {size_bytes:,} bytes"
+            )
+
+    @contextmanager
+    def _removing_if_full(self) -> Iterator[None]:
+        """A partial file would keep the last free bytes from the log, and from other programs."""
+        try:
+            yield
+        except OSError as error:
+            if is_full(error):
+                with suppress(OSError):
+                    self._files.remove(self._name)
+            raise
 
     @property
     def stored_size_bytes(self) -> int:
@@ -273,7 +303,7 @@ class Incoming:
     def _giving_up(self, doing: str) -> Iterator[None]:
         # Half a block may be on disk and all of it in the digest: only a new start helps.
         try:
-            with self._guard.during(doing):
+            with self._guard.during(doing), self._removing_if_full():
                 yield
         except StorageError:
             self._open = False

@@ -331,6 +331,10 @@ class PeerTransport(Protocol):
         """Returns False if connecting to a member keeps failing. Its calls may still reach us."""
         ...
 
+    def is_snapshot_advancing(self, peer: NodeId) -> bool:
+        """Returns whether a snapshot is on its way to `peer`, and is getting somewhere."""
+        ...
+
     def cancel_snapshots(self) -> None:
         """Ends all transfers, as this peer leads no more; each is reported as not delivered."""
         ...

@@ -229,6 +229,10 @@ class GrpcTransport:
         link.streams.spawn(large_forwards.run(), f"large-forwards-to-{peer}")
         return link
 
+    def is_snapshot_advancing(self, peer: NodeId) -> bool:
+        link = self._links.get(peer)
+        return link is not None and link.snapshots.is_advancing
+
     def cancel_snapshots(self) -> None:
         for link in self._links.values():
             link.snapshots.cancel()

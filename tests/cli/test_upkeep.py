@@ -98,6 +98,18 @@ def test_each_fault_of_a_peer_says_where_it_is_and_what_to_do() -> None:
     assert full["disk of n1"].startswith("90.0 GB free for 50.0 GB of data")
 
 
+def test_a_peer_that_stores_nothing_is_a_fault():
+    busy = {"node_id": "n2", "reachable": True, "stores_nothing": True}
+    assert (
+        "n2 responds, but stores no entries" in faults(answer(peers=[busy]), answer("n2"))["peers"]
+    )
+    found = faults(*(answer(at, writable=False, stalled_write_ms=14_000) for at in ("n1", "n2")))
+    assert "the disk of n2 hangs" in found["peers"]
+    assert "start" not in found["peers"]
+    assert found["disk of n2"].startswith("a write has not finished for 14 s")
+    assert "found no space" in faults(answer(disk_full=True))["disk of n1"]
+
+
 @pytest.mark.parametrize(
     ("target", "is_warning", "effect"),
     [("n1", False, "writes fail at n2"), ("n3", True, "the next failover may fail")],

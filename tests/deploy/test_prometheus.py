@@ -45,6 +45,13 @@ def pages(success, days_left):
     }
 
 
+def member(reachable, storing):
+    return peer(NORTH) | {
+        f'gaia_raft_member_reachable{{{NORTH},member="n3"}}': reachable,
+        f'gaia_raft_member_storing{{{NORTH},member="n3"}}': storing,
+    }
+
+
 def hours_ago(hours):
     return f"{-hours * 3_600}+0x130"
 
@@ -99,6 +106,13 @@ CASES = {
         6,
         ["GaiaInternalErrors gaia-north"],
     ),
+    "a member stores nothing": (member(ALWAYS, FALLS), 3, ["GaiaPeerStoresNothing gaia-north"]),
+    "a lost member gives one alert": (member(FALLS, FALLS), 3, ["GaiaPeerUnreachable gaia-north"]),
+    "a disk hangs, and the first write comes after a minute": (
+        peer(NORTH) | {f"gaia_log_write_stalled_seconds{{{NORTH}}}": "0 0 60"},
+        2,
+        ["GaiaDiskHangs gaia-north"],
+    ),
     "a table is nearly full": (
         peer(NORTH)
         | {
@@ -135,9 +149,9 @@ CASES = {
     "the peer has forgotten the backup": (backup("-60 -60 -1800000000+0x130"), 70, []),
     "a backup is dated in the future": (backup(hours_ago(-8_000), hours_ago(40)), 70, BACKUP_OLD),
     "the clock is right again": (backup("9999999 9999999 120+0x130"), 70, []),
-    "the pages are well": (pages(ALWAYS, 31), 70, []),
+    "their certificate is about to be renewed": (pages(ALWAYS, 14), 70, []),
     "the pages are down": (pages(FALLS, 31), 10, ["GaiaPagesDown pages"]),
-    "their certificate ends": (pages(ALWAYS, 29), 70, ["GaiaPagesCertificateExpires pages"]),
+    "their certificate ends": (pages(ALWAYS, 9), 70, ["GaiaPagesCertificateExpires pages"]),
     "later errors give one alert": (
         peer(NORTH) | {HANDLED: "1 1 2+0x9", f"gaia_internal_errors_total{{{NORTH}}}": "1 1 2+0x9"},
         6,

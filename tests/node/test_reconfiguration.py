@@ -156,14 +156,14 @@ async def test_b25_no_change_before_the_leader_has_committed_in_its_term(tmp_pat
     async with running(LocalCluster(tmp_path)) as cluster:
         leader = await cluster.leader()
         core = engine_of(cluster.drivers[leader]).core
-        cluster.isolate(leader)
+        cluster.isolate_at_next_change(leader)
         before = core.configuration_index
         removing = asyncio.create_task(
             cluster.drivers[leader].remove_peer(others(cluster, leader)[0], timeout_s=1)
         )
         await until(lambda: core.configuration_index > before)
         second = others(cluster, leader)[1]
-        with pytest.raises(ConfigurationRefusedError):
+        with pytest.raises(ConfigurationRefusedError, match="not committed yet"):
             await cluster.drivers[leader].remove_peer(second, timeout_s=1)
         with pytest.raises(GaiaError):
             await removing

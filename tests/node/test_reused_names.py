@@ -6,11 +6,13 @@ import asyncio
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
 from gaia_grpc.config import StorageConfig
 from gaia_grpc.errors import GaiaError, UnavailableError
+from gaia_grpc.node.members import reconfiguration
 from gaia_grpc.node.members.membership import Membership, encode_configuration, standing_of
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.types import NodeId
@@ -114,7 +116,10 @@ async def test_b26_peer_with_an_entry_that_is_taken_back_hears_a_replaced_leader
             before = core.last_index
             engine_of(cluster.drivers[late]).propose(enqueue(0))
             await until(lambda index=before: core.last_index > index)
-        with pytest.raises(GaiaError):
+        with (
+            patch.object(reconfiguration, "_lacks_majority", return_value=False),  # a later cut
+            pytest.raises(GaiaError),
+        ):
             await cluster.drivers[late].remove_peer(gone, timeout_s=1)
         await until(lambda: cluster.drivers[other].status().leader_id not in ("", late))
         await until(

@@ -18,6 +18,24 @@ def test_busy_followers_keep_their_leader_but_count_as_silent():
     assert leader.node.progress("n2").heard_ticks_ago == ticks
 
 
+def test_only_a_confirmation_shows_that_a_follower_stores():
+    leader = Cluster(3).elect("n1")
+    node = leader.node
+
+    def stored_ticks_ago_after(response):
+        node.tick()
+        leader.settle()
+        node.step(Envelope("n2", "n1", 1, response))
+        return node.progress("n2").stored_ticks_ago
+
+    assert stored_ticks_ago_after(AppendResponse(True, 1, 0, 0, 0, 0)) == 0, "nothing waits"
+    node.propose([b"x"])
+    assert stored_ticks_ago_after(AppendResponse(True, 1, 0, 0, 0, 0)) == 1, "its disk is busy"
+    assert stored_ticks_ago_after(AppendResponse(False, 0, 2, 1, 1, 0)) == 2, "a refusal"
+    assert stored_ticks_ago_after(AppendResponse(True, 1, 0, 0, 0, 0)) == 3, "only a probe"
+    assert stored_ticks_ago_after(AppendResponse(True, 2, 0, 0, 0, 0)) == 0
+
+
 def test_responses_that_wait_for_a_full_disk_are_bounded():
     node = Cluster(3).elect("n1").node
 

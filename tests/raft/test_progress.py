@@ -118,10 +118,10 @@ def test_compaction_under_a_follower_that_keeps_up_probes_at_once() -> None:
 def test_the_view_of_a_follower() -> None:
     each = progress(10, 3, replicating=True)
     each.window.append(Index(9))
-    each.last_heard_ticks = 5
-    assert each.view(8) == PeerProgress("replicate", Index(3), Index(10), 1, 3)
+    each.last_heard_ticks, each.last_stored_ticks = 5, 4
+    assert each.view(8) == PeerProgress("replicate", Index(3), Index(10), 1, 3, Index(0), 4)
     each.await_snapshot(Index(7))
-    assert each.view(8) == PeerProgress("snapshot", Index(3), Index(10), 0, 3, Index(7))
+    assert each.view(8) == PeerProgress("snapshot", Index(3), Index(10), 0, 3, Index(7), 4)
     each.leave_snapshot(Index(2))
     assert each.view(8).snapshot_index == 0
 

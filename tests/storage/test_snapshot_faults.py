@@ -370,10 +370,9 @@ def test_b24_a_snapshot_beyond_a_file_size_limit_is_given_up(tmp_path: Path) -> 
             incoming.append(data)
     finally:
         resource.setrlimit(resource.RLIMIT_FSIZE, (soft, hard))
-    assert [name for name in os.listdir(tmp_path) if name.startswith("making")] == []
+    assert os.listdir(tmp_path) == []
     again = store.incoming(meta(6), len(data), hashlib.sha256(data).digest())
-    assert 0 < again.stored_size_bytes < 150_000
-    again.append(data[again.stored_size_bytes :])
+    again.append(data)
     again.finish()
     store.promote(meta(6))
     assert FileSnapshotStore(SystemFiles(tmp_path)).open(meta(6)).read(0, 400_000) == data
@@ -448,15 +447,12 @@ def test_b24_a_directory_that_was_killed_on_a_full_disk_starts_again(small_disk:
     opened = DataDirectory.open(path, N1)
     opened.log.write([batch(*entries(1, 9), state=STATE)])
     save(opened.snapshots, meta(5), 100_000)
-    incoming = opened.snapshots.incoming(meta(900), 9_000_000, bytes(32))
+    with pytest.raises(StorageFullError, match="no space for a snapshot of 9,000,000 bytes"):
+        opened.snapshots.incoming(meta(900), 9_000_000, bytes(32))
+    opened.snapshots.incoming(meta(900), 200_000, bytes(32)).append(bytes(150_000))
     writer = opened.snapshots.create(meta(8))
-
-    def both() -> None:
-        writer.write(bytes(65_536))
-        incoming.append(bytes(65_536))
-
     with pytest.raises(StorageFullError):
-        exhaust(both)
+        exhaust(lambda: writer.write(bytes(65_536)))
     image = small_disk.parent / "image"
     shutil.copytree(path, image)
     opened.close()

@@ -118,6 +118,17 @@ class LocalCluster:
         """Cuts one peer off from all current peers, but not from later ones."""
         self.network.isolate(NodeId(name), [NodeId(other) for other in sorted(self.drivers)])
 
+    def isolate_at_next_change(self, name: str) -> None:
+        """Cuts a leader off after it has checked a change of the members, as it appends it."""
+        engine = engine_of(self.drivers[name])
+
+        def propose(data: bytes) -> asyncio.Future[Applied]:
+            del engine.propose_configuration
+            self.isolate(name)
+            return engine.propose_configuration(data)
+
+        engine.propose_configuration = propose  # type: ignore[method-assign]
+
     def wipe(self, name: str) -> None:
         """Deletes the data of a peer, which must be down."""
         shutil.rmtree(self.root / name)

@@ -220,6 +220,9 @@ class MemoryTransport:
     def can_call(self, peer: NodeId) -> bool:
         return self._knows(peer) and self._hub.reachable(self._node_id, peer) is not None
 
+    def is_snapshot_advancing(self, peer: NodeId) -> bool:
+        return peer in self._outboxes and self._outboxes[peer].is_advancing
+
     def cancel_snapshots(self) -> None:
         for outbox in self._outboxes.values():
             outbox.cancel()

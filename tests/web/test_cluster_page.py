@@ -30,6 +30,18 @@ UNSERVED = """async () => {
 }"""
 
 
+VERDICT = """async (isWritable) => {
+    const { judge, readPeers } = await import("/static/cluster/verdict.js");
+    const members = (failed) =>
+        ["n1", "n2", "n3"].map((nodeId) => ({ nodeId, storesNothing: nodeId === failed }));
+    const status = (nodeId, failed) =>
+        ({ nodeId, leaderId: "n1", writable: isWritable, peers: members(failed) });
+    const peers = { a: status("n1", "n3"), b: status("n2", !isWritable && "n2"), c: status("n3") };
+    const { bad, rest } = judge(readPeers({ peers }));
+    return bad + rest;
+}"""
+
+
 async def fail_tasks(client: Client, task_type: str, *errors: str) -> None:
     """Lets tasks fail for good, one for each error."""
     for _ in errors:
@@ -202,6 +214,9 @@ async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> Non
         await expect(page.locator(".concerns")).to_contain_text(": <i>a bad prompt</i>")
         await use_sources(page)
         assert await page.evaluate(UNSERVED) == ["11 tasks wait without a worker, for 16 min"]
+        assert await page.evaluate(VERDICT, True) == "n3 can\u2019t save, work goes on"
+        stopped = "n2 and n3 can\u2019t save, nothing can be saved"
+        assert await page.evaluate(VERDICT, False) == stopped
 
 
 async def test_a_lost_peer_is_the_first_thing_to_read(site: Site) -> None:

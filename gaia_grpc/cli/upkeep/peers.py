@@ -9,7 +9,14 @@ from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.clock import length_text, troubles
 from gaia_grpc.cli.connect import NO_HEALTHY_PEER
-from gaia_grpc.cli.status_view import describe_unreachable, find_unreachable, own_problem
+from gaia_grpc.cli.status_view import (
+    describe_not_storing,
+    describe_stall,
+    describe_unreachable,
+    find_not_storing,
+    find_unreachable,
+    own_problem,
+)
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.common.addresses import split_target
 from gaia_grpc.http2.choice import describe_transports
@@ -135,6 +142,10 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
         return Finding("peers", False, "; ".join((*problems, *routes)))
     if moved := _find_moved(living):
         return Finding("peers", False, "; ".join((_describe_moves(moved), *routes)))
+    not_storing = [describe_not_storing(name) for name in find_not_storing(living)]
+    if not_storing:
+        not_storing += [f"{address} does not answer: start it" for address in silent]
+        return Finding("peers", False, "; ".join((*stuck, *not_storing, *routes)))
     if not any(answer.writable for answer in living):
         text = f"no leader accepts writes; start the peers at {', '.join(silent) or 'all machines'}"
         if not living:
@@ -316,6 +327,10 @@ def _check_log_time(living: Living) -> Iterator[Finding]:
 def _check_disk(answer: cluster_pb2.GetStatusResponse) -> Finding:
     subject, resources = f"disk of {answer.node_id}", answer.resources
     free = f"{resources.free_disk_bytes / 1e9:,.1f} GB free"
+    if answer.stalled_write_ms:
+        return Finding(subject, False, describe_stall(answer))
+    if answer.disk_full:  # a quota or a large snapshot, if much is free
+        return Finding(subject, False, f"{free}, but a write found no space: free some space")
     if resources.free_disk_bytes < max(LEAST_FREE_BYTES, 2 * resources.data_bytes):
         text = f"{free} for {resources.data_bytes / 1e9:,.1f} GB of data: free some space"
         return Finding(subject, False, text)

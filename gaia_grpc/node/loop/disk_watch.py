@@ -13,8 +13,10 @@ MAINTENANCE_SYNCS = 4
 
 class DiskWatch:
     def __init__(self, stall_ticks: int) -> None:
-        self.full = False
+        self.log_is_full = False
         """Whether the write under way has found no space."""
+        self.snapshot_does_not_fit = False
+        """Whether there is no space for the leader's snapshot, which this peer needs."""
         self.commit_wait_ticks = 0
         """How long entries have waited without any commit."""
         self._stall_ticks = stall_ticks
@@ -41,6 +43,16 @@ class DiskWatch:
 
     def restart_commit_wait(self) -> None:
         self.commit_wait_ticks = 0
+
+    @property
+    def full(self) -> bool:
+        """Whether this peer stores no entries for lack of space."""
+        return self.log_is_full or self.snapshot_does_not_fit
+
+    @property
+    def stalled_ticks(self) -> int:
+        """The age of a stalled write that does not wait for space; otherwise 0."""
+        return self._write_ticks if self.stalled and not self.log_is_full else 0
 
     @property
     def stalled(self) -> bool:

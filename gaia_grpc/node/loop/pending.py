@@ -70,6 +70,12 @@ def limit_wait(
     return future
 
 
+def ignore_outcome(future: asyncio.Future[Applied]) -> None:
+    """The callback for an entry that nobody awaits. It keeps asyncio from logging its error."""
+    if not future.cancelled():
+        future.exception()
+
+
 class ProposalQueue:
     """Commands collected between two turns."""
 

@@ -94,6 +94,8 @@ class RealTime:
         self._wake = wake
         self._check: asyncio.Task[None] | None = None
         self._holds = False
+        self.is_skipping = False
+        """Whether the log has the real time in an entry that is not applied yet."""
         self._agreed = True
         self._was_current = False
         """Whether a check has found the real time since this peer began to lead, or to run."""
@@ -107,7 +109,7 @@ class RealTime:
         if self._check is not None:
             self._check.cancel()
         self._check, self._holds, self._drift_ms, self._next_ms = None, False, None, 0
-        self._was_current = False
+        self._was_current = self.is_skipping = False
 
     def is_current(self, now_ms: int) -> bool:
         """Returns whether clients may be served at this log time; begins a check if one is due."""
@@ -137,7 +139,7 @@ class RealTime:
                 pass  # the next check tries again
             except Exception:  # a bug here must not hold all clients for ever
                 log.exception("clock_check_failed")
-            self._check, self._holds = None, False
+            self._check, self._holds, self.is_skipping = None, False, False
             self._wake()
 
         was_current = self._was_current
@@ -161,6 +163,7 @@ class RealTime:
         body.while_running = self._was_current and machine.feature_level >= PROBATION_LEVEL
         if machine.needs(body, now_ms):
             lag_s = (body.to_ms - now_ms + machine.calendar.taken_back_ms) // 1000
+            self.is_skipping = True
             await self._propose_first(command_pb2.Command(catch_up=body).SerializeToString())
             if self._applier.machine.calendar.doubted_ms:
                 log.error("log_time_too_far_behind", seconds=lag_s, setting="clock.max_skip")

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import AsyncIterator, Callable
-from contextlib import suppress
+from collections.abc import AsyncIterator, Callable, Iterator
+from contextlib import contextmanager, suppress
 from functools import partial
 
 import structlog
@@ -91,6 +91,40 @@ class SnapshotContent:
         await self._file.close()
 
 
+class SpaceWatch:
+    """Reports the disk as full for as long as the leader's snapshot does not fit."""
+
+    def __init__(self, engine: Engine) -> None:
+        self._engine = engine
+        self._failed_at_bytes = 0
+        self._last_index = 0
+        """The end of the log when the snapshot did not fit."""
+
+    @contextmanager
+    def writing(self, end_bytes: int) -> Iterator[None]:
+        """Watches a write up to this offset of the snapshot.
+
+        Under a quota each attempt begins well, so only one that gets further shows new space.
+        """
+        engine = self._engine
+        try:
+            yield
+        except StorageFullError as error:
+            if not engine.disk.snapshot_does_not_fit:
+                log.warning("snapshot_does_not_fit", message=error.message)
+            self._failed_at_bytes, self._last_index = end_bytes, engine.core.last_index
+            engine.set_snapshot_fits(False)
+            raise
+        if end_bytes > self._failed_at_bytes:
+            engine.set_snapshot_fits(True)
+
+    def on_tick(self) -> None:
+        """Ends the report once the log grows, as when another leader still has the entries."""
+        engine = self._engine
+        if engine.disk.snapshot_does_not_fit and engine.core.last_index != self._last_index:
+            engine.set_snapshot_fits(True)
+
+
 class IncomingFile:
     """`SnapshotSink` into this peer's store."""
 
@@ -98,6 +132,7 @@ class IncomingFile:
         self,
         engine: Engine,
         disk: DiskThread,
+        space: SpaceWatch,
         incoming: IncomingSnapshot,
         from_node: NodeId,
         term: Term,
@@ -105,6 +140,7 @@ class IncomingFile:
     ) -> None:
         self._engine = engine
         self._disk = disk
+        self._space = space
         self._incoming = incoming
         self._from_node = from_node
         self._term = term
@@ -118,14 +154,16 @@ class IncomingFile:
         """See `SnapshotSink.append`; raises `UnavailableError` if the leader has changed."""
         check_leader(self._engine, self._from_node, self._term)
         try:
-            await self._disk.run(partial(self._incoming.append, data))
+            with self._space.writing(self.stored_size_bytes + len(data)):
+                await self._disk.run(partial(self._incoming.append, data))
         except StorageFailedError as error:
             self._engine.fail(error)
             raise
 
     async def finish(self) -> None:
         try:
-            await self._disk.run(self._incoming.finish)
+            with self._space.writing(self.stored_size_bytes):
+                await self._disk.run(self._incoming.finish)
         except StorageFailedError as error:
             self._engine.fail(error)
             raise
@@ -191,6 +229,10 @@ class SnapshotTransfer:
         self._engine = engine
         self._store = store
         self._disk = disk
+        self._space = SpaceWatch(engine)
+
+    def on_tick(self) -> None:
+        self._space.on_tick()
 
     async def open(self, at_least: int = 0) -> OutgoingFile | None:
         """Returns the newest complete snapshot; None if there is none at or after that index."""
@@ -206,8 +248,9 @@ class SnapshotTransfer:
         if self._engine.core.is_installing:
             # The new file would replace the one that waits to be installed.
             raise UnavailableError("another snapshot is being installed", retry_after_ms=100)
-        incoming = await self._disk.run(partial(self._store.incoming, meta, size_bytes, sha256))
-        return IncomingFile(self._engine, self._disk, incoming, from_node, term, meta)
+        with self._space.writing(0):
+            incoming = await self._disk.run(partial(self._store.incoming, meta, size_bytes, sha256))
+        return IncomingFile(self._engine, self._disk, self._space, incoming, from_node, term, meta)
 
 
 def check_leader(engine: Engine, from_node: NodeId, term: Term) -> None:

@@ -86,12 +86,17 @@ def _of_status(status: NodeStatus) -> Iterator[Metric]:
     if leads:
         lag = _labelled("gaia_raft_member_lag_entries", "Entries that a member lacks", "member")
         reachable = _labelled("gaia_raft_member_reachable", "1 if a member answers", "member")
+        storing = _labelled("gaia_raft_member_storing", "1 if a member stores entries", "member")
         for member in status.members:
             missing = max(status.last_log_index - member.match_index, 0)
             lag.add_metric([member.node_id], missing)
             reachable.add_metric([member.node_id], member.reachable)
+            storing.add_metric([member.node_id], not member.stores_nothing)
         yield lag
         yield reachable
+        yield storing
+    text = "Age of a write to the log that hangs; otherwise 0"
+    yield _gauge("gaia_log_write_stalled_seconds", text, status.stalled_write_ms / 1000)
     if status.resources is not None:
         resources = status.resources
         yield _gauge("gaia_data_size_bytes", "Size of the data directory", resources.data_bytes)
@@ -102,7 +107,7 @@ def _of_status(status: NodeStatus) -> Iterator[Metric]:
 
 def _of_log(times: LogTimes) -> Iterator[Metric]:
     yield _counter("gaia_raft_leader_changes", "New leaders that this peer saw", times.leaders)
-    yield _gauge("gaia_disk_full", "1 if the last write found no space", times.disk_full)
+    yield _gauge("gaia_disk_full", "1 if the log or a snapshot found no space", times.disk_full)
     for name, text, histogram in (
         ("gaia_log_write_seconds", "Time of a write to the log, fsync included", times.writes),
         ("gaia_snapshot_seconds", "Time to take a snapshot", times.snapshots),

@@ -6,9 +6,10 @@ import { cluster as words } from "../words.js";
 const outcome = signal("");
 
 export function Peers({ socket, found, areReplicas }) {
-  const isWhole = found.every((each) => each.status) && found.length > 1;
-  const roleOf = ({ status, leads, voter }) => {
+  const isWhole = found.every((each) => each.status && !each.storesNothing) && found.length > 1;
+  const roleOf = ({ status, leads, voter, storesNothing }) => {
     if (areReplicas) return status.writable ? words.saves : html`<span class="bad">${words.savesNothing}</span>`;
+    if (storesNothing) return html`<span class="bad">${words.cannotSave}</span>`;
     return leads ? words.leads : voter === false ? words.learns : words.follows;
   };
   const handOver = async () => {
@@ -25,9 +26,9 @@ export function Peers({ socket, found, areReplicas }) {
       <thead><tr><th>${words.peer}</th><th>${words.role}</th><th class="n">${words.behind}</th><th class="n">${words.data}</th></tr></thead>
       <tbody>
         ${found.map(
-          ({ nodeId, leads, status, behind, voter }) => html`<tr key=${nodeId}>
+          ({ nodeId, leads, status, behind, voter, storesNothing }) => html`<tr key=${nodeId}>
               <th>${nodeId}</th>
-              <td>${status ? roleOf({ status, leads, voter }) : html`<span class="bad">${words.isGone}</span>`}</td>
+              <td>${status ? roleOf({ status, leads, voter, storesNothing }) : html`<span class="bad">${words.isGone}</span>`}</td>
               <td class="n">${behind === null ? "–" : words.count(behind)}</td>
               <td class="n">${sameData(status?.same_data)}</td>
             </tr>

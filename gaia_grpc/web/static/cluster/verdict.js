@@ -20,9 +20,11 @@ export function readPeers({ peers }) {
   const found = members.map(({ nodeId, clientAddress, voter }) => {
     const status = living.find((each) => each.nodeId === nodeId);
     const behind = status ? Math.max(newest - Number(status.appliedIndex ?? 0), 0) : null;
-    return { nodeId, clientAddress, voter, status, behind, leads: leader?.nodeId === nodeId };
+    // The leader knows this of all members, and without one each peer knows it of itself.
+    const storesNothing = [leader, status].some((each) => each?.peers?.some((member) => member.nodeId === nodeId && member.storesNothing));
+    return { nodeId, clientAddress, voter, status, behind, storesNothing, leads: leader?.nodeId === nodeId };
   });
-  const care = (peer) => (peer.status ? (peer.status.same_data === false ? 1 : peer.leads ? 2 : 3) : 0);
+  const care = (peer) => (peer.status ? (peer.status.same_data === false || peer.storesNothing ? 1 : peer.leads ? 2 : 3) : 0);
   found.sort((a, b) => care(a) - care(b));
   return { found, living, leader, areReplicas, asked: answers.length };
 }
@@ -36,12 +38,14 @@ export function judge({ found, living, leader, areReplicas }) {
   const majority = areReplicas ? 1 : Math.floor(found.length / 2) + 1;
   const names = gone.map((each) => each.nodeId);
   if (found.length - gone.length < majority) return words.noMajority(names, found.length, majority);
-  if (!areReplicas && !leader?.writable) return words.noLeader;
+  const notStoring = found.filter((each) => each.status && each.storesNothing).map((each) => each.nodeId);
+  if (!areReplicas && !leader?.writable) return notStoring.length ? words.storesNothing(notStoring, true) : words.noLeader;
   const other = found.find((each) => each.status?.same_data === false);
   if (other) return areReplicas ? words.replicasDiffer : words.otherData(other.nodeId);
   const cutOff = found.filter(({ status }) => areReplicas && status && !status.writable).map((each) => each.nodeId);
   if (cutOff.length) return words.cutOff(cutOff, cutOff.length + gone.length === found.length);
   if (names.length) return words.gone(names, found.length - names.length === majority);
+  if (notStoring.length) return words.storesNothing(notStoring, false);
   const full = found.find(isFull);
   if (full) return words.fullDisk(full.nodeId, full.status.resources.freeDiskBytes);
   return areReplicas ? words.replicasWell(found.length) : words.well(found.length, leader.nodeId);

@@ -386,6 +386,12 @@ export const cluster = {
     text: `Die anderen speichern alles.${isLast ? " Fällt noch einer aus, kann bis zu seiner Rückkehr nichts gespeichert werden." : ""}`,
     command: `gaia serve --node-id ${names[0]} …   # auf seinem Rechner neu starten`,
   }),
+  storesNothing: (names, isStopped) => ({
+    bad: `${and(names)} ${pick(names.length, "kann", "können")} nicht speichern`,
+    rest: isStopped ? ", nichts kann gespeichert werden" : ", der Betrieb geht weiter",
+    text: "Eine Platte ist voll oder hängt, oder ein Peer empfängt noch einen Snapshot. Dieser Befehl nennt die Ursache und was zu tun ist.",
+    command: "gaia doctor",
+  }),
   fullDisk: (name, free) => ({
     bad: `Die Platte von ${name} ist fast voll`,
     rest: "",
@@ -492,6 +498,7 @@ export const cluster = {
   leads: "Leader",
   saves: "Replikat",
   savesNothing: "Replikat, kann nicht speichern",
+  cannotSave: "kann nicht speichern",
   follows: "Follower",
   learns: "Learner",
   isGone: "ausgefallen",

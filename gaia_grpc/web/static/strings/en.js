@@ -400,6 +400,12 @@ export const cluster = {
     text: `The others save everything.${isLast ? " If one more stops, nothing can be saved until it is back." : ""}`,
     command: `gaia serve --node-id ${names[0]} …   # start it again on its machine`,
   }),
+  storesNothing: (names, isStopped) => ({
+    bad: `${and(names)} can’t save`,
+    rest: isStopped ? ", nothing can be saved" : ", work goes on",
+    text: "A disk is full or hangs, or a peer still gets a snapshot. This command says which, and what to do.",
+    command: "gaia doctor",
+  }),
   fullDisk: (name, free) => ({
     bad: `The disk of ${name} is nearly full`,
     rest: "",
@@ -507,6 +513,7 @@ export const cluster = {
   leads: "leader",
   saves: "replica",
   savesNothing: "replica, can’t save",
+  cannotSave: "can’t save",
   follows: "follower",
   learns: "learner",
   isGone: "gone",

@@ -387,6 +387,12 @@ export const cluster = {
     text: `Los demás lo guardan todo.${isLast ? " Si cae uno más, no se podrá guardar nada hasta que vuelva." : ""}`,
     command: `gaia serve --node-id ${names[0]} …   # vuelve a arrancarlo en su máquina`,
   }),
+  storesNothing: (names, isStopped) => ({
+    bad: `${and(names)} no ${pick(names.length, "puede", "pueden")} guardar`,
+    rest: isStopped ? ", no se puede guardar nada" : ", el trabajo continúa",
+    text: "Un disco está lleno o no responde, o un nodo aún recibe una instantánea. Este comando indica la causa y qué hacer.",
+    command: "gaia doctor",
+  }),
   fullDisk: (name, free) => ({
     bad: `El disco de ${name} está casi lleno`,
     rest: "",
@@ -493,6 +499,7 @@ export const cluster = {
   leads: "líder",
   saves: "réplica",
   savesNothing: "réplica, no puede guardar",
+  cannotSave: "no puede guardar",
   follows: "seguidor",
   learns: "poniéndose al día",
   isGone: "caído",

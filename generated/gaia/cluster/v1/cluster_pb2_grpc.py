@@ -198,7 +198,8 @@ class ClusterServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def RemovePeer(self, request, context):
-        """RemovePeer removes a peer.
+        """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
+        entries; the message names the peers to repair or remove first.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -71,7 +71,9 @@ class ClusterServiceStub:
     the address. FAILED_PRECONDITION if that member does not answer there.
     """
     RemovePeer: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.RemovePeerRequest, _cluster_pb2.RemovePeerResponse]
-    """RemovePeer removes a peer."""
+    """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
+    entries; the message names the peers to repair or remove first.
+    """
     TakeSnapshot: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.TakeSnapshotRequest, _cluster_pb2.TakeSnapshotResponse]
     """TakeSnapshot makes the answering peer write a snapshot now."""
     DownloadSnapshot: _grpc.UnaryStreamMultiCallable[_cluster_pb2.DownloadSnapshotRequest, _cluster_pb2.DownloadSnapshotResponse]
@@ -124,7 +126,9 @@ class ClusterServiceAsyncStub(ClusterServiceStub):
     the address. FAILED_PRECONDITION if that member does not answer there.
     """
     RemovePeer: _aio.UnaryUnaryMultiCallable[_cluster_pb2.RemovePeerRequest, _cluster_pb2.RemovePeerResponse]  # type: ignore[assignment]
-    """RemovePeer removes a peer."""
+    """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
+    entries; the message names the peers to repair or remove first.
+    """
     TakeSnapshot: _aio.UnaryUnaryMultiCallable[_cluster_pb2.TakeSnapshotRequest, _cluster_pb2.TakeSnapshotResponse]  # type: ignore[assignment]
     """TakeSnapshot makes the answering peer write a snapshot now."""
     DownloadSnapshot: _aio.UnaryStreamMultiCallable[_cluster_pb2.DownloadSnapshotRequest, _cluster_pb2.DownloadSnapshotResponse]  # type: ignore[assignment]
@@ -229,7 +233,9 @@ class ClusterServiceServicer:
         request: _cluster_pb2.RemovePeerRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_cluster_pb2.RemovePeerResponse, _abc.Awaitable[_cluster_pb2.RemovePeerResponse]]:
-        """RemovePeer removes a peer."""
+        """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
+        entries; the message names the peers to repair or remove first.
+        """
 
     def TakeSnapshot(
         self,

@@ -996,7 +996,7 @@ class IdentifyResponse(_message.Message):
     memory_limit_bytes: _builtins.int
     """Memory that its process may use, while its data directory is empty; otherwise 0."""
     disk_full: _builtins.bool
-    """Whether its log has found no space on its disk."""
+    """Whether its disk has no space for its log, or for the leader's snapshot."""
     out_of_space: _builtins.bool
     """Whether it knows that too few voters have space, so that the cluster can store no write."""
     @_builtins.property
