@@ -2,6 +2,8 @@
 
 from tests.mutants.catalogue import Mutant
 
+_DISKS = "tests/node/test_failing_disks.py::"
+
 MUTANTS = (
     Mutant(
         "system",
@@ -86,5 +88,61 @@ MUTANTS = (
             "tests/node/test_disk_handover.py::"
             "test_equally_slow_disks_keep_their_leader_and_stop_its_time",
         ),
+    ),
+    Mutant(
+        "system",
+        "failing disks: a removal is not checked",
+        "gaia_grpc/node/members/reconfiguration.py",
+        "    return voters - len(failed) < majority(voters)\n",
+        "    return False\n",
+        (_DISKS + "test_no_removal_leaves_a_majority_that_stores_nothing",),
+    ),
+    Mutant(
+        "system",
+        "failing disks: a member that responds counts as storing",
+        "gaia_grpc/node/members/storing.py",
+        "waited_ms > self._limit_ms() or not",
+        "not",
+        (_DISKS + "test_a_follower_whose_disk_hangs_is_reported",),
+    ),
+    Mutant(
+        "system",
+        "failing disks: writes get the time of the pause",
+        "gaia_grpc/node/loop/leader_time.py",
+        "        return not self.clock.paused or self._is_recent\n",
+        "        return True\n",
+        (_DISKS + "test_a_write_during_an_outage_gets_the_time_of_its_end",),
+    ),
+    Mutant(
+        "system",
+        "failing disks: a snapshot transfer is no progress",
+        "gaia_grpc/node/handover.py",
+        "            self._stuck_ticks = 0\n",
+        "            pass\n",
+        (_DISKS + "test_the_leader_waits_for_the_snapshot_that_restores_its_majority",),
+    ),
+    Mutant(
+        "system",
+        "failing disks: a full disk gets offers without a pause",
+        "gaia_grpc/transport/snapshot_outbox.py",
+        "MIN_FULL_PAUSE_S = 0.25\n",
+        "MIN_FULL_PAUSE_S = 0.0\n",
+        ("tests/transport/test_snapshot_outbox.py::test_offers_to_a_full_disk_back_off",),
+    ),
+    Mutant(
+        "system",
+        "failing disks: no space for a snapshot is not reported",
+        "gaia_grpc/node/snapshots/transfer.py",
+        "            engine.set_snapshot_fits(False)\n",
+        "",
+        (_DISKS + "test_a_snapshot_that_does_not_fit_is_a_full_disk",),
+    ),
+    Mutant(
+        "system",
+        "failing disks: a partial snapshot keeps the disk full",
+        "gaia_grpc/storage/snapshot_handles.py",
+        "            if is_full(error):\n",
+        "            if False:\n",
+        (_DISKS + "test_a_snapshot_that_does_not_fit_is_a_full_disk",),
     ),
 )

@@ -3,6 +3,7 @@
 consensus.py  votes, commits and reads, against what the disks really have
 messages.py   other calls between peers
 proposals.py  the outcome of each command, against the log
+times.py      the time that each write gets, against the real one
 storage.py    seeded writes, compactions and power cuts of one directory, against a model
 damage.py     damaged rows, files, transfers and backups
 calls.py      every call of the SDK

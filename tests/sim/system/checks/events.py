@@ -12,6 +12,7 @@ FREQUENT = (
     *("compared snapshots", "compared states", "logged snapshot_received", "damaged directories"),
     *("unknown outcomes", "writes without effect", "large writes", "spent budgets", "backups"),
     *("evicted tasks", "evicted alert events", "dropped responses", "expired tasks"),
+    "dated writes",
 )
 RARE = (
     *("expired tokens", "revoked tokens", "deleted tokens", "deleted students"),

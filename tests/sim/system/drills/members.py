@@ -10,7 +10,7 @@ from tests.chaos.queue_controls import retried
 from tests.sim.system.drills.running import only_in_turn, peer_drill, recovered
 from tests.sim.system.faults.links import held, refusing, request_ends
 from tests.sim.system.faults.machines import faulty_disks
-from tests.sim.system.faults.operations import change_members
+from tests.sim.system.faults.operations import add_empty_peer, change_members
 from tests.sim.system.hooks import after
 from tests.sim.system.users.scenario import has, listed, refused, same
 from tests.sim.system.world import PEER_PORT, PeerMachine, until
@@ -90,6 +90,26 @@ async def failed_handover(user):
         await leader.terminate()
         assert world.leader(), "a leader has stopped without a handover"
     leader.boot()
+
+
+@peer_drill
+async def removal_beside_a_fault(user):
+    """The leader keeps the voters that a majority needs, although no write has shown the fault."""
+    world, leader = user.world, user.leader
+    followers = user.others(leader)
+    failed, healthy = followers[: len(followers) // 2], followers[-1]
+    kind = user.draw.choice(("hangs", "is_full", "cut"))
+    remove = partial(user.at, user.draw.choice((leader, healthy)), "RemovePeer", 10)
+    with (
+        refusing(world, leader, failed, PEER_PORT) if kind == "cut" else faulty_disks(failed, kind)
+    ):
+        error = await refused(errors.FailedPreconditionError, remove(node_id=healthy.name))
+        assert all(each.name in error.message for each in failed), error.message
+        await user.at(leader, "AcquireLock", 5, name=user.name, holder="a")
+        not_storing = [each.node_id for each in leader.status().members if each.stores_nothing]
+        same(sorted(not_storing), [each.name for each in failed])
+        await remove(node_id=failed[0].name)
+    await add_empty_peer(world, user.draw, [leader, healthy], failed[0])
 
 
 @peer_drill

@@ -5,6 +5,8 @@ from contextlib import suppress
 from functools import partial
 from unittest.mock import patch
 
+from gaia.task.v1 import task_pb2
+
 from gaia_grpc import errors
 from gaia_grpc.client import publisher
 from tests.chaos.queue_controls import retried
@@ -18,6 +20,8 @@ from tests.sim.system.world import PEER_PORT, until, within
 
 METRICS_CALL_S = 1
 """Replaces the SDK's timeout, since an outage that outlasts it would take much CPU time."""
+OUTAGE_S = 7.5
+"""Just less than the time after which a leader without commits steps down."""
 
 
 @peer_drill
@@ -85,6 +89,29 @@ async def disk_of_leader(user):
     await asyncio.wait_for(until(old.running.done), 10)
     old.crash(cuts_power=True)
     old.boot()
+
+
+@peer_drill
+async def writes_during_an_outage(user):
+    """Their delays begin when they take effect. Reads go on meanwhile."""
+    world, leader, kind = user.world, user.leader, user.draw.choice(("hangs", "is_full"))
+    enqueue = partial(user.at, leader, "EnqueueTask", task_type=user.name, delay={"seconds": 4})
+    with faulty_disks(world.peers, kind):
+        first = user.at(leader, "EnqueueTask", task_type=f"{user.name}-first")
+        await asyncio.sleep(OUTAGE_S)
+        await user.at(leader, "GetLock", 1, name=user.name)
+        calls = [enqueue()]
+        await asyncio.sleep(0.1)
+    if kind == "is_full":  # a retry in the very moment in which writes are accepted again
+        await refused(errors.ResourceExhaustedError, calls.pop())
+        await until(lambda: not leader.engine.out_of_space, 0.001)
+        calls.append(enqueue())
+    with suppress(*TRANSIENT):
+        await first
+    [response] = await asyncio.gather(*calls)
+    await asyncio.sleep(0.3)
+    found = await user.at(leader, "GetTask", task_id=response.task.task_id)
+    has(found.task, state=task_pb2.TASK_STATE_SCHEDULED)
 
 
 @peer_drill

@@ -6,12 +6,13 @@ from functools import partial
 from unittest.mock import patch
 
 from gaia_grpc.client import task_filter
-from gaia_grpc.node.snapshots.transfer import OutgoingFile
+from gaia_grpc.node.snapshots.transfer import OutgoingFile, SnapshotTransfer
 from tests.sim.system.checks.damage import SNAPSHOT, flip
 from tests.sim.system.drills.peers import compact, write
 from tests.sim.system.drills.running import only_in_turn, peer_drill, recovered
 from tests.sim.system.faults.links import held, isolated, refusing, request_ends, reset
 from tests.sim.system.faults.machines import faulty_disks
+from tests.sim.system.hooks import before
 from tests.sim.system.users.scenario import has, listed, same
 from tests.sim.system.world import PEER_PORT, until, within
 
@@ -36,12 +37,12 @@ async def _catches_up(peer, index):
 
 
 @contextmanager
-def _slow_transfers():
+def _slow_transfers(chunk_s=0.05):
     """Yields the offsets of the chunks that are sent. Small chunks stand in for a large state."""
     offsets, usual = [], OutgoingFile.read
 
     async def read(file, offset, size):
-        await asyncio.sleep(0.05)
+        await asyncio.sleep(chunk_s)
         offsets.append(offset)
         return await usual(file, offset, min(size, file.size_bytes // CHUNKS))
 
@@ -74,6 +75,44 @@ async def broken_transfers(user):
         victim.boot()
     await until(world.leader)
     await _catches_up(peer, index)
+
+
+@peer_drill
+async def majority_needs_a_snapshot(user):
+    """The transfer outlasts the leader's patience with a majority that stores nothing."""
+    world, peer, leader = user.world, user.follower, user.leader
+    others = [each for each in user.others(leader) if each is not peer]
+    lost, term = others[: len(world.peers) // 2], leader.status().term
+    peer.crash(cuts_power=False)
+    await _leave_behind(user, peer)
+    with _slow_transfers(chunk_s=2) as offsets:
+        peer.boot()
+        await until(lambda: offsets)
+        for each in lost:
+            each.crash(cuts_power=False)
+        await user.at(leader, "AcquireLock", 30, name=user.name, holder="a")
+    has(leader.status(), term=term, leader_id=leader.name)
+    for each in lost:
+        each.boot()
+
+
+@peer_drill
+async def snapshot_without_space(user):
+    """The follower says so and keeps no part of it. The leader tries less and less often."""
+    peer, offers = user.follower, []
+    before(SnapshotTransfer, "receive", lambda *_: offers.append(None))
+    peer.crash(cuts_power=False)
+    index = await _leave_behind(user, peer)
+    with _slow_transfers() as offsets:
+        peer.boot()
+        await until(lambda: len(offsets) >= 2, 0.02)
+        with faulty_disks([peer], "is_full"):
+            await asyncio.sleep(3)
+            has(peer.status(), disk_full=True)
+            same([path.name for path in peer.disk.folder.rglob("*.part")], [])
+            assert len(offers) <= 6, f"{len(offers)} offers to a full disk"
+    await _catches_up(peer, index)
+    has(peer.status(), disk_full=False)
 
 
 @peer_drill
