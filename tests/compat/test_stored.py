@@ -28,6 +28,7 @@ from tests.compat.releases import (
     wait_for_level_of_today,
 )
 from tests.compat.workload_devices import DENSITY, Devices
+from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
 
@@ -70,6 +71,19 @@ def test_a_peer_answers_as_before_the_upgrade(
     stored: Stored, upgraded: Cluster, node_id: str
 ) -> None:
     assert stored.changes(upgraded, node_id) == []
+
+
+def test_a_slow_peer_changes_no_answer(tmp_path: Path) -> None:
+    """This record has `alert.peer_lost_after=1s`, and a busy machine delays a peer for longer."""
+    stored = Stored.unpack("0.1.0", "stored.tar.xz", tmp_path)
+    with UpgradedCluster(stored, environment=stored.held) as cluster:
+        leader = cluster.leader(PATIENCE_S)
+        cluster.kill(cluster.follower())
+        end_ms = cluster.status(leader).elapsed_ms + 3_000
+        cluster.wait_until(
+            lambda: cluster.status(leader).elapsed_ms > end_ms, "log time passes", PATIENCE_S
+        )
+        assert stored.changes(cluster, leader) == []
 
 
 def test_stored_data_is_whole_at_the_feature_level_of_today(stored: Stored) -> None:

@@ -2,6 +2,8 @@
 
 The deadlines of gRPC and the ends of certificates are checked in C, by the real clock. So gRPC is
 imported first and keeps the real module `time`, and a peer's certificate covers both days.
+
+With NOBODY_IS_LOST, a leader also waits a day for a silent peer, whatever the stored setting says.
 """
 
 import os
@@ -25,3 +27,9 @@ from gaia_grpc.tls import certificates  # noqa: E402  # it must get the shifted 
 
 certificates.PEER_VALIDITY += timedelta(milliseconds=abs(_SHIFT_MS))
 certificates.PAST_VALIDITY += timedelta(milliseconds=abs(_SHIFT_MS))
+
+if "NOBODY_IS_LOST" in os.environ:
+    from gaia_grpc.state.machine import StateMachine
+
+    # Only the leader's watch of its peers calls this method, so apply is unchanged.
+    StateMachine.peer_lost_after_ms = lambda machine: 86_400_000
