@@ -13,7 +13,7 @@ from gaia_grpc.client import Worker
 from tests.compat import released_flows
 from tests.compat.calls import Peer
 from tests.compat.interface import fields_of
-from tests.compat.released_flows import Provider, app, essay_of, exam_of, mark, mark_exam, mark_term
+from tests.compat.released_flows import Provider, essay_of, exam_of, mark, mark_exam, mark_term
 from tests.compat.releases import HERE
 from tests.compat.workload import SETTINGS
 from tests.compat.workload_parts import Parts
@@ -25,7 +25,7 @@ HANGING_IN_EACH_RUN = 5
 
 
 @asynccontextmanager
-async def working(cluster, provider):
+async def working(cluster, provider, app=released_flows.app):
     async with asyncio.timeout(2 * PATIENCE_S), cluster.client() as client:
         worker = Worker(client, name="flows", concurrency=20, grace=0.1)
         await app.register(worker)
@@ -72,18 +72,22 @@ async def work_until_outage(cluster, peer, run):
     return provider.calls
 
 
-def leave_flows_waiting(cluster, peer):
-    """Returns the paid calls that were made."""
+def tracebacks_without_checkout():
     format_stack = traceback.StackSummary.format
 
     def without_checkout(stack, **options):
         return [each.replace(f"{HERE.parents[1]}/", "") for each in format_stack(stack, **options)]
 
+    return mock.patch.object(traceback.StackSummary, "format", without_checkout)
+
+
+def leave_flows_waiting(cluster, peer):
+    """Returns the paid calls that were made."""
     peer.set(SETTINGS)
     calls = []
     for run in RUNS:
         Parts(peer, run).run()
-        with mock.patch.object(traceback.StackSummary, "format", without_checkout):
+        with tracebacks_without_checkout():
             calls += asyncio.run(work_until_outage(cluster, peer, run))
         if run == RUNS[0]:
             peer.ask("ClusterService/TakeSnapshot", {})

@@ -13,8 +13,9 @@
     cell.tar.xz     s1                 the store of a NATS server with one cell
                     answers.json
 
-and what `interface.py`, `skips.py`, `flows.py`, `doors.py` and `machine.py` add. Each CA lasts a
-century. Peers that open a record get the clock of its end, `wall_ms` in its answers.
+and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `open_alerts.py`, `doors.py` and
+`machine.py` add. Each CA lasts a century. Peers that open a record get the clock of its end,
+`wall_ms` in its answers.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ from gaia_grpc import __version__
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
-from tests.compat import flows
+from tests.compat import fallbacks, flows, open_alerts
 from tests.compat.calls import Peer
 from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
@@ -92,6 +93,8 @@ def record(folder: Path) -> None:
         "cell": fill_cell,
         "skips": fill_skips,
         "flows": fill_flows,
+        "fallbacks": fill_fallbacks,
+        "alerts": fill_alerts,
     }
     for name, fill in parts.items():
         with tempfile.TemporaryDirectory(prefix="gaia-record-") as kept:
@@ -215,11 +218,44 @@ def fill_flows(kept: Path) -> dict[str, Any]:
                 "outputs": flows.command_outputs(cluster, peer),
                 **summary(cluster, flows.read_tasks(peer)),
             }
-        cluster.kill("n1")
-        shutil.copytree(cluster.peer("n1").data_dir, kept / "peers" / "n1")
-        cluster.restart("n1")
-        gaia(cluster, "backup", kept / "flows.backup")  # only now, since it takes a snapshot
+        keep_directory_and_backup(cluster, kept, "flows.backup")
         return answers | {"finished": asyncio.run(flows.finish_flows(cluster))}
+
+
+def fill_fallbacks(kept: Path) -> dict[str, Any]:
+    """Stores a peer with flows that have caught errors, and its backup; returns the answers."""
+    with Cluster(1) as cluster:
+        with Peer(cluster.address("n1")) as peer:
+            answers = {
+                "paid_calls": fallbacks.leave_flows_waiting(cluster, peer),
+                "outputs": fallbacks.command_outputs(cluster, peer),
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        keep_directory_and_backup(cluster, kept, "fallbacks.backup")
+        return answers | {"finished": asyncio.run(fallbacks.finish_flows(cluster))}
+
+
+def fill_alerts(kept: Path) -> dict[str, Any]:
+    """Stores a peer with open alerts of each pattern, and its backup; returns the answers."""
+    with Cluster(1) as cluster:
+        with Peer(cluster.address("n1")) as peer:
+            open_alerts.leave_alerts_open(peer)
+            asked: list[dict[str, Any]] = []
+            ask_for_alerts(peer, asked, {"kind": "ALERT_KIND_STUDENT"})
+            answers = {
+                "open_alerts": [open_alerts.open_alerts(peer, run) for run in open_alerts.RUNS],
+                **summary(cluster, asked),
+            }
+        keep_directory_and_backup(cluster, kept, "alerts.backup")
+    return answers
+
+
+def keep_directory_and_backup(cluster: Cluster, kept: Path, name: str) -> None:
+    """Kills the only peer, copies its directory, and starts it again."""
+    cluster.kill("n1")
+    shutil.copytree(cluster.peer("n1").data_dir, kept / "peers" / "n1")
+    cluster.restart("n1")
+    gaia(cluster, "backup", kept / name)  # only now, since it takes a snapshot
 
 
 def keep_directories(cluster: Cluster, kept: Path) -> None:

@@ -53,11 +53,12 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[-7:] == ["0.7.0", "0.6.0", "0.5.0", "0.4.0", "0.3.0", "0.2.0", "0.1.0"]
+    assert RELEASES[-8:] == [f"0.{minor}.0" for minor in range(8, 0, -1)]
     assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[:-1]
     assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[:-2]
     assert releases_with("skips.tar.xz") == RELEASES[:-3]
     assert releases_with("flows.tar.xz") == RELEASES[:-6]
+    assert releases_with("fallbacks.tar.xz") == releases_with("alerts.tar.xz") == RELEASES[:-7]
 
 
 def test_peers_start_on_stored_directories_with_the_same_state(
