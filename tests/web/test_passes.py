@@ -222,6 +222,20 @@ async def test_a_pass_writes_no_lesson_of_the_past_and_is_told_which_metrics(doo
     assert [[row.right for row in each.students] for each in found.lessons] == [[1]]
 
 
+async def test_without_sent_at_a_pass_measures_ages_from_the_newest_event(doors):
+    app = await doors.add_class("7b", "ida")
+    ida, now_ms = await doors.get_pass(app, "ida", "7b"), 1_800_000_000_000
+    metrics = [
+        {"metricType": "correct", "value": value, "eventTimeMs": now_ms - minutes * 60_000}
+        for minutes, value in ((56, 1), (55, 1), (0, 0))
+    ]
+    sent = batch(1, sentAtMs=0, metrics=metrics)
+    for status in ("BATCH_STATUS_ACCEPTED", "BATCH_STATUS_DUPLICATE"):
+        [result] = (await fetch(doors.web, PUBLISH, sent, ida)).json["results"]
+        assert (result["status"], result["rejected"]) == (status, [{"reason": "TIME_TOO_OLD"}])
+        assert (result["lateCount"], result["acceptedCount"], result["zeroValueCount"]) == (1, 1, 1)
+
+
 async def test_a_packed_body_that_is_refused_counts_for_its_holder(doors):
     ana = await doors.get_pass(doors.app, "ana", "5b", "packed")
     bomb, packed = gzip.compress(b" " * (2 << 20)), {"Content-Encoding": "gzip"}

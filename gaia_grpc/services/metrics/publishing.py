@@ -24,6 +24,7 @@ from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
+from gaia_grpc.common.batch_times import add_wait
 from gaia_grpc.services.access.caller import CALLER, Origin, origin
 from gaia_grpc.services.access.rates import sender_of
 from gaia_grpc.services.access.rights import OPERATOR
@@ -35,7 +36,7 @@ from gaia_grpc.services.metrics.waiting import Wait, Waits
 from gaia_grpc.services.open_call import SHED
 from gaia_grpc.services.settings_cache import SettingsCache
 from gaia_grpc.state.base.commands import OMISSIONS_LEVEL
-from gaia_grpc.state.windows.packing import MAX_TIME_MS, Packing, pack_batch
+from gaia_grpc.state.windows.packing import Packing, pack_batch
 
 MAX_METRICS_PER_COMMAND = 5_000
 MAX_PARTS_PER_COMMAND = 600
@@ -169,12 +170,6 @@ class Gathered:
         self.pieces += packed.parts
         self._windows[packed.window] = before + 1
         return True
-
-
-def _add_to_age(batch: metrics_pb2.MetricBatch, waited_s: float) -> None:
-    """A live metric is placed by its age. Without its wait, it could land after later ones."""
-    if waited_s >= MIN_COUNTED_WAIT_S and batch.sent_at_ms and not batch.timeline_id:
-        batch.sent_at_ms = min(batch.sent_at_ms + int(waited_s * 1000), MAX_TIME_MS)
 
 
 class Publisher:
@@ -389,7 +384,9 @@ class Publisher:
         """Packs the next batch. If it is invalid, fails the submission and returns False."""
         batch = submission.batches[submission.next_batch]
         if submission.waiting_since_s is not None:
-            _add_to_age(batch, time.monotonic() - submission.waiting_since_s)
+            waited_s = time.monotonic() - submission.waiting_since_s
+            if waited_s >= MIN_COUNTED_WAIT_S:
+                add_wait(batch, int(waited_s * 1000))
         one_in = self._settings.last_number("metrics.sampling")
         try:
             counted = not batch.omissions or self._ingress.has_level(OMISSIONS_LEVEL)
@@ -454,7 +451,7 @@ class Publisher:
             self._backlog.let_others_go_first(gathered.parts[len(results) - 1][0])
 
     def _complete(self, packed: Packed, result: metrics_pb2.BatchResult) -> None:
-        """Adds rejected and sampled metrics to the result, and updates the counters."""
+        """Adds what only ingress knows to the result, and updates the counters."""
         rejected, stats = packed.packing.rejected, self.gate.stats
         if rejected:
             result.rejected.extend(rejected)
@@ -464,6 +461,8 @@ class Publisher:
             else:
                 stats.rejected += packed.sent
             return
+        if zero_value_count := packed.packing.zero_value_count:
+            result.zero_value_count = zero_value_count
         valid = packed.sent - len(rejected)
         stored = result.accepted_count + result.late_count
         # Also right for a duplicate whose first attempt was sampled and this one not.

@@ -12,7 +12,8 @@ from typing import Final
 
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.state.windows.packing import MAX_TIME_MS, DecodedColumn, decode_column
+from gaia_grpc.common.batch_times import MAX_TIME_MS
+from gaia_grpc.state.windows.packing import DecodedColumn, decode_column
 from gaia_grpc.state.windows.room import Content
 
 MAX_BATCH_METRICS: Final = 60_000

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final, TypeAlias
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.common.batch_times import MAX_TIME_MS
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import (
@@ -35,7 +36,6 @@ from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.schools.sight import Sight
 from gaia_grpc.state.schools.table import SchoolTable
 from gaia_grpc.state.windows.omissions import decode_marks
-from gaia_grpc.state.windows.packing import MAX_TIME_MS
 from gaia_grpc.state.windows.room import Content
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import LIVE, Timelines

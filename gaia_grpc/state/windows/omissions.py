@@ -17,8 +17,9 @@ from typing import Final, TypeAlias
 
 from gaia.command.v1 import command_pb2, metrics_record_pb2
 
+from gaia_grpc.common.batch_times import MAX_TIME_MS
 from gaia_grpc.state.windows import columns
-from gaia_grpc.state.windows.packing import MAX_OMITTED, MAX_TIME_MS
+from gaia_grpc.state.windows.packing import MAX_OMITTED
 
 MAX_MARKS: Final = 1_000
 """Marks of one batch in the log: 100 of its sender, and one for each type that a peer sampled."""

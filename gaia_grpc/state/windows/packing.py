@@ -24,8 +24,10 @@ from typing import Final
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.common.batch_times import MAX_TIME_MS, sent_time_ms
 from gaia_grpc.errors import FieldViolation, InvalidArgumentError
 from gaia_grpc.state.windows.sampling import Column, sample
+from gaia_grpc.state.windows.spellings import WORDS, name_of
 
 MICRO: Final = 1_000_000
 """Micro-units in one unit."""
@@ -33,8 +35,6 @@ ONES: Final = array("q", [MICRO]) * 4_096
 """Most values are 1. Comparing a whole slice with this one is faster than a look at each."""
 MAX_VALUE: Final = 9e9
 """Largest magnitude of a value: 9e15 micro-units are still exact in a double."""
-MAX_TIME_MS: Final = 253_402_300_799_999
-"""The end of the year 9999: the latest time that a sender may write."""
 MAX_OMITTED: Final = 1_000_000_000
 """Largest count of missing metrics in one mark."""
 DIGEST_BYTES: Final = 16
@@ -42,6 +42,8 @@ LITTLE_ENDIAN = sys.byteorder == "little"
 _MIN_VALUE: Final = -MAX_VALUE
 _OLDEST_OFFSET_MS: Final = -MAX_TIME_MS
 _TYPE = re.compile(r"[A-Za-z0-9._:-]{1,128}")
+_NEEDS_VALUE: Final = frozenset(WORDS) - {"accuracy"}
+"""The detector's types for which the value 0 counts nothing. An accuracy of 0 is a wrong answer."""
 
 VALUE_NOT_FINITE: Final = "VALUE_NOT_FINITE"
 VALUE_OUT_OF_RANGE: Final = "VALUE_OUT_OF_RANGE"
@@ -55,6 +57,8 @@ class Packing:
 
     batch: command_pb2.PackedBatch
     rejected: tuple[metrics_pb2.RejectedMetric, ...]
+    zero_value_count: int
+    """Valid metrics that the detector ignores because their value is 0."""
 
 
 class DecodedColumn:
@@ -80,10 +84,10 @@ def pack_batch(
 ) -> Packing:
     """Checks and packs one batch; the caller has validated ids and sizes.
 
-    A metric more than `max_future_ms` ahead of `sent_at_ms` is rejected. Without `sent_at_ms` a
-    live metric counts as measured now, and a timeline's batch as sent at its newest event. Without
-    `with_omissions` missing metrics are ignored, as before feature level 3. With `keep_one_in`
-    above 1 the batch is sampled. Raises `InvalidArgumentError` for a `sent_at_ms` that is no time.
+    A metric more than `max_future_ms` ahead of `sent_at_ms` is rejected. Without `sent_at_ms` the
+    batch counts as sent at its newest event. Without `with_omissions` missing metrics are ignored,
+    as before feature level 3. With `keep_one_in` above 1 the batch is sampled. Raises
+    `InvalidArgumentError` for a `sent_at_ms` that is no time.
     """
     omissions = batch.omissions if with_omissions else ()
     metrics = batch.metrics[:]  # each walk through the field would make new objects
@@ -92,7 +96,7 @@ def pack_batch(
     types = [metric.metric_type for metric in metrics]
     ids = batch.timeline_id, batch.classroom_id, batch.student_id, batch.app_name
     packed = command_pb2.PackedBatch()
-    packed.sent_at_ms = sent_at_ms = _sent_at(batch, times, omissions)
+    packed.sent_at_ms = sent_at_ms = _sent_at(batch)
     packed.source_id, packed.source_epoch = batch.source_id, batch.source_epoch
     packed.sequence, packed.event_id = batch.sequence, batch.event_id
     packed.timeline_id, packed.classroom_id, packed.student_id, packed.app_name = ids
@@ -119,10 +123,19 @@ def pack_batch(
         rejected.append(metrics_pb2.RejectedMetric(index=index, reason=reason))
     if omissions:
         _pack_omissions(packed, omissions, max_future_ms)
+    zero_value_count = _count_zeros(columns) if 0.0 in values else 0
     if keep_one_in > 1:
         packed.omissions.extend(sample(packed, columns, keep_one_in))
     _pack_columns(packed, columns)
-    return Packing(packed, tuple(rejected))
+    return Packing(packed, tuple(rejected), zero_value_count)
+
+
+def _count_zeros(columns: Mapping[str, Column | None]) -> int:
+    return sum(
+        column[1].count(0)
+        for metric_type, column in columns.items()
+        if column is not None and name_of(metric_type) in _NEEDS_VALUE
+    )
 
 
 def _pack_columns(packed: command_pb2.PackedBatch, columns: Mapping[str, Column | None]) -> None:
@@ -150,19 +163,13 @@ def _pack_omissions(
         )
 
 
-def _sent_at(
-    batch: metrics_pb2.MetricBatch, times: Sequence[int], omissions: Sequence[metrics_pb2.Omission]
-) -> int:
-    sent_at_ms = batch.sent_at_ms
+def _sent_at(batch: metrics_pb2.MetricBatch) -> int:
+    sent_at_ms = sent_time_ms(batch)
     if not 0 <= sent_at_ms <= MAX_TIME_MS:
         description = f"must be 0 to {MAX_TIME_MS} ms, is {sent_at_ms}"
         raise InvalidArgumentError(
             f"sent_at_ms {description}", [FieldViolation("sent_at_ms", description)]
         )
-    if sent_at_ms == 0 and batch.timeline_id:
-        # A timeline has no other clock, so its newest valid event has to serve.
-        times = [*times, *[mark.event_time_ms for mark in omissions]]
-        return max((time_ms for time_ms in times if 0 < time_ms <= MAX_TIME_MS), default=0)
     return sent_at_ms
 
 

@@ -22,6 +22,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client.connection import CLIENT_KEY, SCHOOL_KEY, Connection
 from gaia_grpc.client.peer import Peer
+from gaia_grpc.common.batch_times import add_wait
 from gaia_grpc.common.credentials import HEADER
 from gaia_grpc.common.ids import check_plain_ids
 from gaia_grpc.errors import (
@@ -270,9 +271,7 @@ class Attempts:
         if waited_ms:
             self._since_s += waited_ms / 1000
             for batch in request.batches:
-                # A timeline's clock is its own, and the peer refuses what no clock shows.
-                if 0 < batch.sent_at_ms < 1 << 62 and not batch.timeline_id:
-                    batch.sent_at_ms += waited_ms
+                add_wait(batch, waited_ms)
 
 
 def say_ignored(exchange: Exchange, names: Iterable[str]) -> None:

@@ -12,6 +12,7 @@ from gaia.metrics.v1.metrics_pb2 import MetricBatch, PublishMetricsRequest, Publ
 
 from gaia_grpc import errors
 from gaia_grpc.client.buffer import URGENT_TYPES
+from gaia_grpc.common.batch_times import sent_time_ms
 from gaia_grpc.common.ids import is_plain_id
 from gaia_grpc.web.doors import permits
 from gaia_grpc.web.doors.holders import POINTS_A_CALL, HolderCall
@@ -67,7 +68,9 @@ class PassBatches:
             types = {metric.metric_type for metric in batch.metrics}
             request.may_wait &= URGENT_TYPES.isdisjoint(types)
             self._points.append(_points(batch, len(types)))
-            if batch.sent_at_ms:  # without it, all counts as measured now
+            if not batch.timeline_id:
+                batch.sent_at_ms = sent_time_ms(batch)
+            if batch.sent_at_ms:
                 self._take_out_old(place, batch)
 
     def _take_source(self, holder: str, batch: MetricBatch) -> None:

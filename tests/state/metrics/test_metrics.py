@@ -11,9 +11,10 @@ from gaia.metrics.v1 import metrics_pb2
 from hypothesis import given
 from hypothesis import strategies as st
 
+from gaia_grpc.common.batch_times import MAX_TIME_MS
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.windows import timelines
-from gaia_grpc.state.windows.packing import MAX_TIME_MS, encode_column, pack_batch
+from gaia_grpc.state.windows.packing import encode_column, pack_batch
 from tests.state.harness import START_MS
 from tests.state.metrics.lessons import (
     BY_BATCHES_ALONE,
@@ -176,9 +177,15 @@ def test_a_device_with_a_wrong_clock_is_placed_by_age() -> None:
     assert (entry.first_time_ms, entry.last_time_ms) == (START_MS - 4_000, START_MS - 4_000)
 
 
+def test_without_sent_at_the_newest_event_is_shifted_to_now() -> None:
+    lesson = Lesson()
+    result = lesson.publish([("keypress", 1, 17), ("keypress", 1, 5)], sent_at_ms=0)
+    assert (result.accepted_count, result.time_shift_ms) == (2, lesson.now_ms - 17)
+
+
 def test_without_a_device_clock_everything_is_now_and_not_shifted() -> None:
     lesson = Lesson()
-    result = lesson.publish([("keypress", 1, 17)], sent_at_ms=0)
+    result = lesson.publish([("keypress", 1, 0)], sent_at_ms=0)
     assert (result.accepted_count, result.time_shift_ms) == (1, 0)
     assert metric(lesson.window(), "keypress").first_time_ms == lesson.now_ms
 

@@ -10,11 +10,11 @@ from gaia.metrics.v1 import metrics_pb2
 from hypothesis import given
 from hypothesis import strategies as st
 
+from gaia_grpc.common.batch_times import MAX_TIME_MS
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.windows import packing
 from gaia_grpc.state.windows.packing import (
     DIGEST_BYTES,
-    MAX_TIME_MS,
     Packing,
     decode_column,
     encode_column,
@@ -98,17 +98,48 @@ def test_no_event_time_means_sent_at() -> None:
     assert columns(pack(("a", 1, 0))) == {"a": ([0], [1_000_000])}
 
 
-def test_without_sent_at_a_live_metric_is_now_whatever_it_says() -> None:
-    packed = pack(("a", 1, NOW), ("a", 2, 5), sent_at_ms=0)
-    assert columns(packed)["a"][0] == [0, 0]
-    assert packed.batch.sent_at_ms == 0
-
-
-def test_without_sent_at_a_timeline_is_as_late_as_its_newest_event() -> None:
-    packed = pack(("a", 1, 5_000), ("a", 2, 2_000), ("a", 3, 0), sent_at_ms=0, timeline_id="t")
+@pytest.mark.parametrize("timeline", ["", "t"])
+def test_without_sent_at_a_batch_is_as_late_as_its_newest_event(timeline: str) -> None:
+    packed = pack(("a", 1, 5_000), ("a", 2, 2_000), ("a", 3, 0), sent_at_ms=0, timeline_id=timeline)
     assert packed.batch.sent_at_ms == 5_000
     assert columns(packed)["a"][0] == [0, -3_000, 0]
-    assert pack(("a", 1, 0), sent_at_ms=0, timeline_id="t").batch.sent_at_ms == 0
+    assert pack(("a", 1, 0), sent_at_ms=0, timeline_id=timeline).batch.sent_at_ms == 0
+
+
+def test_without_sent_at_an_omission_may_be_the_newest_event() -> None:
+    omissions = [{"count": 1, "event_time_ms": time_ms} for time_ms in (NOW - 500, NOW)]
+    batch = metrics_pb2.MetricBatch(omissions=omissions)
+    batch.metrics.add(metric_type="a", value=1, event_time_ms=NOW - 900)
+    packed = pack_batch(batch, max_future_ms=0)
+    assert columns(packed)["a"][0] == [-900]
+    assert [each.time_offset_ms for each in packed.batch.omissions] == [-500, 0]
+
+
+def test_without_sent_at_times_in_microseconds_count_as_now() -> None:
+    packed = pack(("a", 1, NOW * 1_000), ("a", 1, NOW * 1_000 - 5), sent_at_ms=0)
+    assert (columns(packed)["a"][0], packed.rejected) == ([0, 0], ())
+
+
+def test_without_sent_at_the_digest_is_that_of_earlier_releases() -> None:
+    """A retry may reach a peer of another version than the first attempt."""
+    packed = pack(("error", 1, NOW - 600_000), ("error", 0, NOW), sent_at_ms=0)
+    assert packed.batch.content_digest.hex() == "117f65ebcc6f241731938d8c1399e8de"
+
+
+@pytest.mark.parametrize(
+    ("sample", "count"),
+    [
+        (("help", 0, 0), 1),
+        (("Wrong-Answer", -0.0, 0), 1),
+        (("hesitation", 0, 0), 1),
+        (("error", 1, 0), 0),
+        (("accuracy", 0, 0), 0),
+        (("difficulty_level", 0, 0), 0),
+        (("error", 0, NOW + MAX_FUTURE_MS + 1), 0),
+    ],
+)
+def test_a_zero_is_reported_if_the_detector_needs_a_value(sample: Sample, count: int) -> None:
+    assert pack(sample, ("correct", 1, 0), sample).zero_value_count == 2 * count
 
 
 @pytest.mark.parametrize("sent_at_ms", [-1, MAX_TIME_MS + 1, 2**63 - 1, -(2**63)])

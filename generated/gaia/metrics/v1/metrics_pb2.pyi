@@ -79,7 +79,16 @@ Global___BatchStatus: _TypeAlias = BatchStatus  # noqa: Y015
 
 @_typing.final
 class Metric(_message.Message):
-    """Metric is one measurement."""
+    """Metric is one measurement. Any type is stored and aggregated, but only these raise alerts:
+
+    - Events, whose value is the number of occurrences, usually 1. An event with the value 0, or
+      without a value, counts nothing. `correct` and `completion` are right answers, and `error` is a
+      wrong one. `help` asks for the teacher, and `hint` is help from the app. The others are
+      `backspace`, `correction`, `keypress`, `attempts`, `blur` and `rapid_repeat`.
+    - `hesitation`, `idle` and `pause`: the length of a pause, in seconds.
+    - `response_time`: the time for an answer, in milliseconds.
+    - `accuracy`: the share that is right in one answer, from 0 to 1, or above 1 in percent.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -88,10 +97,13 @@ class Metric(_message.Message):
     EVENT_TIME_MS_FIELD_NUMBER: _builtins.int
     metric_type: _builtins.str
     """Type of the measurement, for example error, keypress or response_time; [A-Za-z0-9._:-]{1,128}.
-    It is stored and returned as sent.
+    It is stored and returned as sent. The detector ignores letter case, `_` and `-`, and knows
+    some synonyms, such as `wrong`.
     """
     value: _builtins.float
-    """Value, from -9e9 to 9e9; stored in millionths."""
+    """Value, from -9e9 to 9e9; stored in millionths. Set it to 1 for an event such as error or help.
+    A pause is in seconds, and a response_time in milliseconds.
+    """
     event_time_ms: _builtins.int
     """Time by the device's clock, in milliseconds since 1970; 0 is the batch's sent_at_ms."""
     def __init__(
@@ -137,7 +149,8 @@ class MetricBatch(_message.Message):
     """Number of the batch in its epoch, from 1."""
     sent_at_ms: _builtins.int
     """The device's clock when this attempt is sent, in milliseconds since 1970. Set it anew at each
-    attempt; it is not part of the batch's identity. With 0 all metrics count as measured now.
+    attempt; it is not part of the batch's identity. With 0 the batch's newest event_time_ms takes
+    its place: that event counts as measured now, and the others keep their distance from it.
     """
     timeline_id: _builtins.str
     """Empty for live metrics. A recorded log or a simulation uses a timeline of its own. Its event
@@ -324,6 +337,7 @@ class BatchResult(_message.Message):
     CAUSE_FIELD_NUMBER: _builtins.int
     EVENT_ID_FIELD_NUMBER: _builtins.int
     OVER_LIMIT_COUNT_FIELD_NUMBER: _builtins.int
+    ZERO_VALUE_COUNT_FIELD_NUMBER: _builtins.int
     source_id: _builtins.str
     """Source of the batch."""
     source_epoch: _builtins.int
@@ -365,6 +379,10 @@ class BatchResult(_message.Message):
     """Part of sampled_count: metrics for which the student's window had no room
     (metrics.max_per_window, metrics.max_types). Not set for a duplicate.
     """
+    zero_value_count: _builtins.int
+    """Metrics of the detector's types, other than accuracy, whose value is 0 or unset. They are not
+    rejected, but count nothing: such an error or request for help raises no alert. See Metric.
+    """
     @_builtins.property
     def rejected(self) -> _containers.RepeatedCompositeFieldContainer[Global___RejectedMetric]:
         """Metrics that were not stored."""
@@ -387,10 +405,11 @@ class BatchResult(_message.Message):
         cause: _builtins.str = ...,
         event_id: _builtins.str = ...,
         over_limit_count: _builtins.int = ...,
+        zero_value_count: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "cause", b"cause", "event_id", b"event_id", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "over_limit_count", b"over_limit_count", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accepted_count", b"accepted_count", "cause", b"cause", "event_id", b"event_id", "expired_count", b"expired_count", "late_count", b"late_count", "message", b"message", "over_limit_count", b"over_limit_count", "reason", b"reason", "rejected", b"rejected", "sampled_count", b"sampled_count", "sequence", b"sequence", "source_epoch", b"source_epoch", "source_id", b"source_id", "status", b"status", "time_shift_ms", b"time_shift_ms", "zero_value_count", b"zero_value_count"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
