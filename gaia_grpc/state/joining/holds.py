@@ -172,6 +172,15 @@ class HoldTable:
         found = self.running(classroom_id, now_ms)
         return found is not None and not found.lone
 
+    def is_outside_lesson(self, classroom_id: str, now_ms: int) -> bool:
+        """No lesson runs, no code is valid, and no device is signed in for one lesson."""
+        if self.has_lesson(classroom_id, now_ms) or self._code_of(classroom_id, now_ms) is not None:
+            return False
+        return not any(
+            each.hold.stay == join_pb2.STAY_LESSON and self.hold_on(classroom_id, at, now_ms)
+            for at, each in self._room(classroom_id).holds.items()
+        )
+
     def works_at_home(
         self, classroom_id: str, held: HoldRecord | None, sets: Sequence[QuestionSet], now_ms: int
     ) -> bool:

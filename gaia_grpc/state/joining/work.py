@@ -26,9 +26,12 @@ from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.joining.devices import ALL_ANSWERS, Edges, edges_of, shows
 from gaia_grpc.state.joining.holds import HoldTable
+from gaia_grpc.state.joining.home import was_just_led
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
 MAX_CLOSED_SETS: Final = 20
+ENDED_LEAD_LEVEL: Final = 29
+"""A pause or pace that outlasts its lesson ends for all devices, not only those at home."""
 
 
 class StudentWork:
@@ -65,6 +68,7 @@ class StudentWork:
             edges, waits = edges_of(held), self._holds.devices.waits(classroom_id, held)
         sets = visible_room(self._context, self._store, classroom_id).sets
         chosen = [each for each in sets.values() if each.state == SET_STATE_OPEN]
+        led = [each for each in chosen if each.lead_end_ms]
         reopened = self._answers.assigning.reopened_for(classroom_id, student_id)
         chosen += [sets[each] for each in reopened]
         at_home = bool(student_id) and self._holds.works_at_home(classroom_id, held, chosen, now_ms)
@@ -85,7 +89,8 @@ class StudentWork:
             waits=waits and reads_closed,
             outside_lesson=at_home and not self._holds.has_lesson(classroom_id, now_ms),
         )
-        for each in work.sets if work.outside_lesson else ():
+        is_free = work.outside_lesson or self._has_lead_ended(classroom_id, led, now_ms)
+        for each in work.sets if is_free else ():
             each.paced_question_id = ""
             each.paused = each.paused and not each.due_ms
         if listed and self._context.feature_level >= HOME_LEVEL:
@@ -97,6 +102,15 @@ class StudentWork:
             work.classroom_name = self._classrooms.visible(classroom_id).name
         work.version = _version_of(work)
         return query_pb2.QueryResult(get_work=work)
+
+    def _has_lead_ended(self, classroom_id: str, led: Sequence[QuestionSet], now_ms: int) -> bool:
+        """Returns whether the teacher has left these sets paused or paced after a lesson."""
+        return (
+            bool(led)
+            and self._context.feature_level >= ENDED_LEAD_LEVEL
+            and not any(was_just_led(each, now_ms) for each in led)
+            and self._holds.is_outside_lesson(classroom_id, now_ms)
+        )
 
     def _answered(self, classroom_id: str, student_id: str) -> list[QuestionSet]:
         own, sets = (

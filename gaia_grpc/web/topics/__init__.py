@@ -8,6 +8,7 @@
     classrooms.py    the classes, and whether they have a lesson now
     cluster.py       the peers, the queue, and hour.py: figures and events of the last hour
     failures.py      why tasks of one type failed
+    leads.py         the pause and pace of a set, as students get them
     lessons.py       the records of a class: one lesson, a term, and their export
     limits.py        limits and budgets of model work
     marks.py         reads a feed's sums again when marks change

@@ -20,6 +20,7 @@ from gaia_grpc.web.config import WebConfig, parse_base
 from gaia_grpc.web.feeds import Shape
 from gaia_grpc.web.join.codes import scan_path
 from gaia_grpc.web.messages import Request
+from gaia_grpc.web.pulse import LogClock
 from gaia_grpc.web.topics.presence import Presence, count_presence
 from gaia_grpc.web.topics.sets import SetWatch, Students, value_of
 
@@ -63,13 +64,12 @@ class ProjectorFeed(SetWatch):
 
     sections: ClassVar[Mapping[str, Shape]] = dict.fromkeys(("door", "presence", "set"), Shape.ONE)
 
-    def __init__(self, client: Client, screen: Screen, pass_key: str) -> None:
-        super().__init__(client, screen.classroom_id, screen.set_id)
+    def __init__(self, client: Client, screen: Screen, clock: LogClock, pass_key: str) -> None:
+        super().__init__(client, screen.classroom_id, screen.set_id, clock)
         self._screen = screen
         self._pass_key = pass_key
         self._square: tuple[str, list[str] | None] = "", None
         self._presence: dict[str, Presence] = {}
-        self._sets: dict[str, answer_pb2.QuestionSet] = {}
         self._questions: dict[str, answer_pb2.Question] = {}
         self._answers: defaultdict[str, dict[str, answer_pb2.Answer]] = defaultdict(dict)
         """By question and id."""
@@ -102,7 +102,6 @@ class ProjectorFeed(SetWatch):
 
     def _take(self, update: Changes) -> None:
         """Forgets the counts of the questions that the changes concern."""
-        update.apply("sets", self._sets)
         update.apply("questions", self._questions)
         update.apply("results", self._results)
         if update.is_whole:
@@ -122,6 +121,13 @@ class ProjectorFeed(SetWatch):
 
     def _show_sets(self, update: Changes) -> None:
         self._take(update)
+        self._show_set()
+
+    def _show_leads(self) -> None:
+        if self._set_id in self._led_sets():
+            self._show_set()
+
+    def _show_set(self) -> None:
         found = self._sets.get(self._set_id)
         if found is None or found.state == answer_pb2.SET_STATE_DRAFT:
             self.replace("set", {})
@@ -132,7 +138,8 @@ class ProjectorFeed(SetWatch):
             answers = [each for _, each in sorted(self._answers[key].items())]
             self._counted[key] = self._count(self._questions[key], answers, found.decimal_comma)
         questions = [self._counted[each] for each in ids]
-        self.put("set", {"": {**_heading(found), "questions": questions}})
+        shown = self._led_sets().get(self._set_id, found)
+        self.put("set", {"": {**_heading(shown), "questions": questions}})
 
     def _count(
         self,

@@ -20,8 +20,10 @@ from gaia_grpc.web.access import Visitor
 from gaia_grpc.web.feeds import Feed, Shape, insist, repeat
 from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.messages import MAX_TEXT, Request
+from gaia_grpc.web.pulse import LogClock
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.answers import show_changes
+from gaia_grpc.web.topics.leads import led_sets
 from gaia_grpc.web.topics.marks import GATHER_MS
 from gaia_grpc.web.topics.own_classes import typed_names
 from gaia_grpc.web.topics.presence import Presence, read_presence
@@ -43,8 +45,9 @@ class SetWatch(Feed):
 
     pause_s = 0.05
 
-    def __init__(self, client: Client, classroom_id: str, set_id: str) -> None:
+    def __init__(self, client: Client, classroom_id: str, set_id: str, clock: LogClock) -> None:
         super().__init__()
+        self._clock = clock
         self._client = client
         self._classroom_id = classroom_id
         self._set_id = set_id
@@ -52,12 +55,16 @@ class SetWatch(Feed):
         self._showing = asyncio.Lock()
         self._members: dict[str, join_pb2.Member] = {}
         self._places: dict[str, answer_pb2.Place] = {}
+        self._sets: dict[str, answer_pb2.QuestionSet] = {}
 
     @abstractmethod
     async def _show_students(self, students: Students) -> None: ...
 
     @abstractmethod
     def _show_sets(self, update: Changes) -> None: ...
+
+    @abstractmethod
+    def _show_leads(self) -> None: ...
 
     @abstractmethod
     def _show_presence(self, students: Mapping[str, Presence], *, are_all: bool) -> None: ...
@@ -80,6 +87,7 @@ class SetWatch(Feed):
         )
         async with aclosing(watch_changes(self._client.connection, request)) as updates:
             async for update in updates:
+                update.apply("sets", self._sets)
                 self._show_sets(update)
                 update.apply("places", self._places)
                 if update.is_whole:
@@ -120,6 +128,10 @@ class SetWatch(Feed):
     async def _show_newest(self) -> None:
         async with self._showing:
             await self._show_students(self._students)
+            self._show_leads()  # time alone may end one
+
+    def _led_sets(self) -> dict[str, answer_pb2.QuestionSet]:
+        return led_sets(self._sets, self._students.join, self._clock.now_ms())
 
 
 class SetFeed(SetWatch):
@@ -139,10 +151,11 @@ class SetFeed(SetWatch):
         "results": Shape.LIST,
     }
 
-    def __init__(self, client: Client, classroom_id: str, set_id: str, names: Names) -> None:
-        super().__init__(client, classroom_id, set_id)
+    def __init__(
+        self, client: Client, classroom_id: str, set_id: str, clock: LogClock, names: Names
+    ) -> None:
+        super().__init__(client, classroom_id, set_id, clock)
         self._names = names
-        self._sets: dict[str, answer_pb2.QuestionSet] = {}
         self._questions: dict[str, answer_pb2.Question] = {}
 
     async def _show_students(self, students: Students) -> None:
@@ -158,14 +171,18 @@ class SetFeed(SetWatch):
         (self.replace if are_all else self.put)("presence", records)
 
     def _show_sets(self, update: Changes) -> None:
-        update.apply("sets", self._sets)
         update.apply("questions", self._questions)
         show_changes(self, update, "sets", "questions", "results")
+        if update.changed("sets"):
+            self._show_leads()
         answers = {
             key: self._shown(each) for key, each in sorted(update.changed("answers").items())
         }
         (self.replace if update.is_whole else self.put)("answers", answers)
         self.remove("answers", *update.removed("answers"))
+
+    def _show_leads(self) -> None:
+        self.put("sets", {key: plain(each) for key, each in self._led_sets().items()})
 
     def _shown(self, answer: answer_pb2.Answer) -> dict[str, Any]:
         """A wrong number gets its `value`, by which the grid groups it as the projector does."""

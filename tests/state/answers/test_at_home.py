@@ -4,6 +4,7 @@ import pytest
 
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import FORGOTTEN_LEAD_LEVEL, HOME_LEVEL
+from gaia_grpc.state.joining.work import ENDED_LEAD_LEVEL
 from tests.state.access.school import digest
 from tests.state.answers.sets import CLOSED, FREE, OwnClass
 from tests.state.answers.test_homework import DAY_MS, HOUR_MS, MINUTE_MS, key_of, links_of
@@ -142,6 +143,16 @@ def test_a_pause_that_outlasts_its_lesson_locks_no_homework(led, device, level):
     assert restraints() == (stays, stays, stays or led == "classwork")
     room.lead(paused=True)
     assert restraints() == (True, True, True)
+
+
+@pytest.mark.parametrize("level", [ENDED_LEAD_LEVEL - 1, ENDED_LEAD_LEVEL])
+@pytest.mark.parametrize("device", ["sign-in", "STAY_WEEK", "STAY_LESSON"])
+def test_a_pace_of_classwork_that_outlasts_its_lesson_ends(device, level):
+    room = Evening(device, "classwork", level=level)
+    room.lead(paced_question_id=room.set.question_ids[0])
+    room.wait(15 * MINUTE_MS)
+    [shown] = room.work(key=room.devices["Ana"]).sets
+    assert bool(shown.paced_question_id) == (device == "STAY_LESSON" or level < ENDED_LEAD_LEVEL)
 
 
 def test_a_long_pause_holds_while_the_lesson_goes_on_in_another_app():
