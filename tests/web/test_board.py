@@ -180,7 +180,7 @@ async def test_axe_finds_nothing_serious_on_the_board(site: Site) -> None:
     await stage.set_stage(site.client)
     async with visit(site.browser, site.link("/class/5b"), "kim") as kim:
         page = kim.page
-        await expect(page.locator(".next .first h2")).to_have_text("Ben")
+        await expect(page.locator(".next .first h2")).to_have_text("Lena")  # she has asked
         await check_access(page)
         await page.get_by_role("button", name="More").click()
         await check_access(page)

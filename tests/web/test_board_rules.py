@@ -12,6 +12,7 @@ pytest.importorskip("playwright.async_api")
 
 from playwright.async_api import Page, expect
 
+from gaia_grpc.client import presets
 from gaia_grpc.common.metric_kinds import metric_kind
 from tests.web.browser import open_browser, use_sources, visit
 from tests.web.support import web_processes
@@ -105,7 +106,7 @@ async def test_what_a_student_is(
                 aggregates: new Map([["ana", aggregates]]), lessons: {}, visits: {},
                 alerts: new Map([["ana", alerts]]),
             };
-            const own = { me: "kim", away: new Set(), going: new Map(), sending: new Map() };
+            const own = { me: "kim", away: new Map(), going: new Map(), sending: new Map() };
             return readStudents(["ana"], records, own, now)[0].state;
         }""",
         [aggregates, alerts, NOW_MS],
@@ -113,11 +114,91 @@ async def test_what_a_student_is(
     assert found == state
 
 
+READ = """async ([aggregates, alerts, acted, now]) => {
+    const { readStudents } = await import("/static/board/students.js");
+    const { reasons } = await import("/static/board/reasons.js");
+    const records = {
+        aggregates: new Map([["ana", aggregates]]), lessons: {}, visits: {},
+        alerts: new Map([["ana", alerts]]),
+    };
+    const own = { me: "kim", away: new Map(), going: new Map(), sending: new Map() };
+    for (const [name, at] of Object.entries(acted)) own[name].set("ana", at);
+    const [ana] = readStudents(["ana"], records, own, now);
+    return { state: ana.state, risk: ana.risk, reasons: reasons(ana, now) };
+}"""
+REQUEST = alert("HIGH", pattern="asked_for_help")
+TAKEN = {"muted_ms": 270_000, "state": "ALERT_STATE_ACKNOWLEDGED", "acknowledgedBy": "lee"}
+
+
+async def read(page, aggregates, alerts, **acted):
+    return await page.evaluate(READ, [aggregates, alerts, acted, NOW_MS])
+
+
+@pytest.mark.parametrize(("opened", "state"), [(REQUEST, "asked"), (alert("MEDIUM"), "look")])
+@pytest.mark.parametrize(
+    ("action", "hidden_as"), [("going", "with"), ("sending", "noted"), ("away", "away")]
+)
+async def test_an_action_hides_only_what_came_before_it(page, action, hidden_as, opened, state):
+    opened_ms = NOW_MS - MINUTE_MS
+    assert (await read(page, [], [opened], **{action: opened_ms}))["state"] == hidden_as
+    assert (await read(page, [], [opened], **{action: opened_ms - 1}))["state"] == state
+
+
+@pytest.mark.parametrize(("mute", "state"), [(TAKEN, "with"), ({"muted_ms": 270_000}, "later")])
+async def test_a_repeated_request_ends_the_mute_of_its_alert(page, mute, state):
+    muted = [alert("HIGH", pattern="asked_for_help", **mute)]  # 30 s ago
+    assert (await read(page, [measured("help", 31_000)], muted))["state"] == state
+    assert (await read(page, [measured("help", 29_000)], muted))["state"] == "asked"
+
+
+async def test_only_a_request_sends_a_second_teacher(page):
+    taken = alert("HIGH", **TAKEN)
+    assert (await read(page, [], [taken, alert("HIGH")]))["state"] == "with"
+    assert (await read(page, [], [taken, REQUEST]))["state"] == "asked"
+
+
+async def test_a_visit_that_is_never_noted_hides_a_student_for_five_minutes(page):
+    old = [alert("HIGH", createTime="2027-01-15T07:50:00Z")]
+    assert (await read(page, [], old, going=NOW_MS - 5 * MINUTE_MS + 1))["state"] == "with"
+    assert (await read(page, [], old, going=NOW_MS - 5 * MINUTE_MS))["state"] == "soon"
+
+
+async def test_a_student_who_has_given_up_stays_listed_with_the_reason(page):
+    step = (NOW_MS - 3 * MINUTE_MS) // 30_000
+    answers = {"firstStep": str(step), "right": [0], "wrong": [5], "other": [0]}
+    work = [measured("error", 3 * MINUTE_MS, 5) | {"answers": answers}]
+    found = await read(page, work, [alert("MEDIUM", pattern="struggle")])
+    assert found["state"] == "look"
+    assert found["reasons"] == ["5 of 5 answers wrong", "no work for 3 minutes"]
+
+
+async def test_the_risk_is_the_highest_of_the_alerts_that_list_a_student(page):
+    risks = {"HIGH": 0.3, "MEDIUM": 0.5, "LOW": 0.9}
+    alerts = [alert(severity, confidence=risk) for severity, risk in risks.items()]
+    assert (await read(page, [], alerts))["risk"] == 0.5
+
+
+async def test_the_bars_of_a_seat_keep_their_ratio(page):
+    heights = await page.evaluate(
+        """async () => {
+            const { strip } = await import("/static/board/draw.js");
+            const paths = strip({ right: [2, 0], wrong: [12, 6] }).props.children.slice(1);
+            return paths.map(({ props }) => props.d.match(/(?<=v)[-.\\d]+/g).map(Number));
+        }"""
+    )
+    assert heights == [[-2.5], [15, 7.5]]
+
+
+async def test_each_statistic_of_the_presets_has_a_label(page):
+    labels = await page.evaluate("import('/static/words.js').then(({ board }) => board.statistics)")
+    assert {*labels} == {each for app in presets.App.__subclasses__() for each in app.FIGURES}
+
+
 def student(name: str, state: str, waits_ms: int = 0, **fields: object) -> dict:
     return {"id": name, "state": state, "at": NOW_MS - waits_ms, "visits": [], **fields}
 
 
-async def test_the_most_urgent_come_first_and_then_who_waits_longest(page: Page) -> None:
+async def test_requests_come_first_then_the_most_urgent_then_who_waits_longest(page: Page) -> None:
     students = [
         student("look", "look", 9_000),
         student("soon", "soon", 1_000),
@@ -128,7 +209,35 @@ async def test_the_most_urgent_come_first_and_then_who_waits_longest(page: Page)
         student("one more", "look", 8_000),
     ]
     rows = await call(page, "queue", "arrange", [], students, "kim", 0, NOW_MS)
-    assert [row["id"] for row in rows] == ["now", "asked", "longer", "soon", "look"]
+    assert [row["id"] for row in rows] == ["asked", "now", "longer", "soon", "look", "one more"]
+
+
+async def test_equals_go_by_their_risk_and_do_not_swap_for_little(page):
+    rows = []
+
+    async def order(after_ms, **risks):
+        students = [student(name, "look", risk=risk) for name, risk in risks.items()]
+        rows[:] = await call(page, "queue", "arrange", rows, students, "kim", 0, NOW_MS + after_ms)
+        return "".join(row["id"] for row in rows)
+
+    assert await order(0, a=0.2, b=0.4, c=0.3) == "bca"
+    assert await order(9_000, a=0.9, b=0.4, c=0.3) == "bca"
+    assert await order(10_000, a=0.9, b=0.4, c=0.3) == "abc"
+    assert await order(20_000, a=0.4, b=0.405, c=0.415) == "abc"
+    # Small steps do not add up: the first is always close to the highest.
+    assert await order(30_000, a=0.4, b=0.415, c=0.43) == "bca"
+    assert await order(31_000, a=0.4, b=0.415, c=0.43, d=0.8) == "dbca"
+
+
+async def test_a_student_who_recovers_leaves_no_gap_under_a_finger(page):
+    before = [student("a", "soon"), student("b", "look")]
+    rows = await call(page, "queue", "arrange", [], before, "kim", 0, NOW_MS)
+    for state, touched_ms, left in (("work", 0, "ab"), ("work", 3_000, "b"), ("noted", 0, "b")):
+        after = [student("a", state), before[1]]
+        found = await call(
+            page, "queue", "arrange", rows, after, "kim", NOW_MS - touched_ms, NOW_MS
+        )
+        assert "".join(row["id"] for row in found) == left
 
 
 async def test_no_row_moves_under_a_finger(page: Page) -> None:
@@ -149,7 +258,7 @@ async def test_a_row_that_another_teacher_took_says_so_for_five_seconds(page: Pa
     assert await call(page, "queue", "arrange", rows, taken, "kim", 0, NOW_MS + 5_001) == []
 
 
-async def test_where_a_third_needs_help_the_class_comes_first(page: Page) -> None:
+async def test_where_a_third_needs_help_one_explanation_may_do(page: Page) -> None:
     working = [student(f"w{number}", "work") for number in range(8)]
     stuck = [student(f"s{number}", "soon") for number in range(4)]
     found = await call(page, "queue", "isTogether", [*working, *stuck])
@@ -307,7 +416,7 @@ async def test_the_own_page_knows_better_than_silence(page, app, minutes, told, 
             aggregates: new Map(ids.map((id) => [id, aggregates])), lessons: {}, visits: {},
             alerts: new Map(), standingOf: () => ({ state }),
         };
-        const own = { away: new Set(), going: new Map(), sending: new Map() };
+        const own = { away: new Map(), going: new Map(), sending: new Map() };
         const all = readStudents(ids, records, own, now);
         const silence = findSilence([...all, { state: "work", signalAt: now }], now);
         return [all[0].state, Boolean(silence), findStill(all, now) > 0];

@@ -181,9 +181,9 @@ async def test_a_hard_question_is_one_entry_and_the_projector_gets_no_student(sc
         rows = page.locator(".next li")
         for name, number in (("Ida", 2), ("Omar", 2), ("Kofi", 3)):
             await expect(rows.filter(has_text=name)).to_contain_text(f"at question {number}")
-        await expect(rows.filter(has_text="Finn")).to_have_count(0)
+        await expect(rows.filter(has_text="Finn")).to_contain_text("at question 2")
         await press(page, "One by one")
-        await expect(rows.filter(has_text="Finn")).to_have_count(1)
+        await expect(page.locator(".next .hard")).to_have_count(0)
         await page.locator(".seat", has_text="Elif").get_by_role("link").click()
         await press(page, "What Elif wrote")
 

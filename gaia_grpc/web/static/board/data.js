@@ -4,11 +4,12 @@ import { classAddress, inCell } from "../cell.js";
 import { merge } from "../socket.js";
 import { entryOf, stored } from "../stored.js";
 import { served } from "./names.js";
+import { isRequest } from "./students.js";
 import { hear } from "./tell.js";
 
 // Kept in this browser. The same id in another cell is another student or class.
 export const chosenId = stored("gaia.me", ""); // who the teacher is, where all have the same link
-export const away = stored(inCell("gaia.away"), {}); // student -> the day on which a teacher said so
+const away = stored(inCell("gaia.away"), {}); // student -> when a teacher said so
 export const options = stored("gaia.options", { keys: true, namesOnly: false });
 
 // From the socket. Each is null until its first records have come.
@@ -40,9 +41,13 @@ export const wallOf = (ms) => ms + aheadMs;
 
 // On this page only.
 export const going = signal(new Map()); // student -> since when this teacher is with them
+export const closedRequests = signal(new Map()); // student -> the request for help that was closed last
 
-export const today = () => new Date().toDateString();
-export const isAway = (id) => entryOf(away.value, id) === today();
+// Older pages stored the day as a text, which `Date` reads as its midnight.
+const awayDate = (id) => new Date(entryOf(away.value, id) ?? 0);
+export const isAway = (id) => awayDate(id).toDateString() === new Date().toDateString();
+export const awaySince = (id) => awayDate(id).getTime() - aheadMs;
+export const setAway = (id, isOn) => (away.value = { ...away.value, [id]: isOn ? wallOf(time.value) : 0 });
 
 // Subscribes. A refusal is no empty list, so it does not reach `take`.
 function follow(socket, request, take) {
@@ -76,10 +81,15 @@ export function followAlerts(socket, filter, classroomIds) {
   return follow(socket, { topic: "alerts", ...filter }, (message) => {
     batch(() => {
       alerts.value = withAlerts(alerts.value, message);
+      keepClosed(message.event?.alert);
       if (message.type === "snapshot") alertsKnown.value = new Set(classroomIds);
     });
     hear(message, classOf);
   });
+}
+
+function keepClosed(alert) {
+  if (alert?.state === "ALERT_STATE_RESOLVED" && isRequest(alert)) closedRequests.value = changed(closedRequests.value, alert.studentId, alert);
 }
 
 // Returns the alerts that are not resolved after a message.
@@ -87,9 +97,13 @@ export function withAlerts(known, message) {
   const next = merge(known, message, message.alerts, (each) => each.alertId);
   const alert = message.event?.alert;
   if (alert?.state === "ALERT_STATE_RESOLVED") next.delete(alert.alertId);
-  else if (alert) next.set(alert.alertId, alert);
+  else if (alert) next.set(alert.alertId, { ...alert, visitMuteMs: visitMuteOf(message.event, next.get(alert.alertId)) });
   return next;
 }
+
+// Returns the end of the mute that the last visit began. The visit itself comes some seconds later, and until then
+// its mute would look like a teacher on the way.
+const visitMuteOf = ({ change, alert }, known) => (change === "ALERT_CHANGE_INTERVENTION" ? alert.mutedUntilMs : known?.visitMuteMs);
 
 // Takes an alert from the answer to an action, which may come before its event.
 export function takeAlert(alert) {

@@ -30,10 +30,10 @@ export const icon = (name) =>
   html`<svg class="icon" viewBox="0 0 24 24" aria-hidden="true"><path d=${ICONS[name]} /></svg>`;
 
 // Returns the path of bars that begin at `base`; `unit` is the height of one answer, down if negative.
-const bars = (counts, width, base, unit, highest) =>
+const bars = (counts, width, base, unit) =>
   counts
     .map((count, place) => {
-      const height = Math.sign(unit) * Math.min(count * Math.abs(unit), highest);
+      const height = count && Math.sign(unit) * Math.max(count * Math.abs(unit), 1); // one answer among many still shows
       return height ? `M${(place + 0.5) * width} ${base}v${Math.round(height * 10) / 10}` : "";
     })
     .join("");
@@ -41,23 +41,24 @@ const bars = (counts, width, base, unit, highest) =>
 // The last 5 minutes on a seat. Apps without answers have `activity` instead, up only.
 export function strip(answers) {
   const up = answers.right ?? answers.activity;
-  const unit = answers.right ? 6 : 18 / Math.max(9, ...up);
+  const down = answers.wrong ?? [];
+  const unit = answers.right ? 15 / Math.max(3, ...up, ...down) : 18 / Math.max(9, ...up);
   return html`<svg class="strip" viewBox="0 0 120 36" preserveAspectRatio="xMinYMax" aria-hidden="true">
     <path class="zero" d="M0 20h120" />
-    <path class="right" d=${bars(up, 12, 19, -unit, 18)} />
-    <path class="wrong" d=${bars(answers.wrong ?? [], 12, 21, 5, 15)} />
+    <path class="right" d=${bars(up, 12, 19, -unit)} />
+    <path class="wrong" d=${bars(down, 12, 21, unit)} />
   </svg>`;
 }
 
 // The last hour in the student's panel. `mark` is the share of it at which the alert began.
 export function lesson({ right, wrong }, mark, label, times) {
   const width = 374 / right.length;
-  const unit = Math.min(7, 35 / Math.max(1, ...right, ...wrong));
+  const unit = Math.min(7, 33 / Math.max(1, ...right, ...wrong));
   return html`<svg class="lesson" viewBox="0 0 374 92" role="img" aria-label=${label}>
     ${mark < 1 && html`<rect x=${mark * 374} y="0" width=${(1 - mark) * 374} height="72" />`}
     <path class="zero" d="M0 38h374" />
-    <path class="right" d=${bars(right, width, 37, -unit, 35)} />
-    <path class="wrong" d=${bars(wrong, width, 39, unit, 33)} />
+    <path class="right" d=${bars(right, width, 37, -unit)} />
+    <path class="wrong" d=${bars(wrong, width, 39, unit)} />
     <text x="0" y="90">${times[0]}</text>
     <text x="187" y="90" text-anchor="middle">${times[1]}</text>
     <text x="374" y="90" text-anchor="end">${times[2]}</text>

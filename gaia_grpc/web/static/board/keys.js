@@ -5,8 +5,9 @@ import { classAddress, studentAddress } from "../cell.js";
 import { html } from "../html.js";
 import { board as words } from "../words.js";
 import { covered } from "./cover.js";
-import { me, options } from "./data.js";
+import { options } from "./data.js";
 import { fullNameOf, nameOf } from "./names.js";
+import { isVisiting } from "./visit.js";
 import { go as visit, later, note } from "./visits.js";
 
 export const finding = signal(false);
@@ -68,7 +69,7 @@ function act(key, { socket, students, open, shown, dialog, classroomId, go }) {
   const student = open ?? students.find((each) => each.id === focused) ?? shown.current[0];
   if (student && (key === "g" || key === "G")) return visit(socket, student), true;
   if (student && (key === "l" || key === "L")) return later(socket, student), true;
-  const visited = students.find((each) => each.state === "with" && each.who === me.value);
+  const visited = students.find(isVisiting);
   const kind = KINDS[Number(key) - 1];
   if (visited && kind) return note(socket, visited, kind), true;
   return false;

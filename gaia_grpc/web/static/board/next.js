@@ -1,5 +1,5 @@
 // The left side: whom this teacher is with, and who next.
-import { useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { inCell, pageAddress, studentAddress } from "../cell.js";
 import { html, withList, withName, withNames } from "../html.js";
 import { stored } from "../stored.js";
@@ -8,11 +8,11 @@ import { me, room, time, wallOf } from "./data.js";
 import { icon } from "./draw.js";
 import { Ended, Ending, Outcome, Still } from "./end.js";
 import { nameOf } from "./names.js";
-import { arrange, isTogether, notSeen } from "./queue.js";
+import { arrange, isTogether, isTouched, notSeen, SHOWN } from "./queue.js";
 import { reasons, sentence } from "./reasons.js";
-import { asksForHelp, isIn, isPresent, isWorking, NEEDS, usesOtherApp, worksAfter } from "./students.js";
+import { isIn, isPresent, isWorking, NEEDS, usesOtherApp, worksAfter } from "./students.js";
 import { go, later, noNeed, noting, tellAll } from "./visits.js";
-import { Unsent, VisitOf } from "./visit.js";
+import { Ask, isVisiting, Noted, Unsent } from "./visit.js";
 
 const MOST_SETTLED = 50;
 const settled = stored(inCell("gaia.settled"), []); // hard questions that the teacher has dealt with
@@ -20,26 +20,29 @@ const keyOf = ({ questionId }) => `${room.value.classroomId} ${questionId}`;
 
 // Calls `onShown` with the rows, so that keys can mean the first one.
 export function Next({ socket, students, ended, stillAt, rowOf, inLine, hard, work, onShown }) {
-  const memory = useRef({ rows: [], touchedAt: -Infinity, isSplit: false }).current;
+  const memory = useRef({ rows: [], touchedAt: -Infinity, isTogether: false }).current;
+  const [isSplit, setSplit] = useState(false);
+  const [showsAll, setShowsAll] = useState(false);
   const touch = () => (memory.touchedAt = time.value);
   const byId = new Map(students.map((each) => [each.id, each]));
-  const noted = noting.value?.student.id;
-  const own = students.filter((each) => (each.state === "with" && each.who === me.value) || each.id === noted);
+  const own = students.filter(isVisiting);
+  const isBusy = own.length > 0 || Boolean(noting.value);
 
   const isOver = Boolean(ended || stillAt);
   const alone = ended ? students.filter((each) => worksAfter(each, ended) && isWorking(each, time.value)) : [];
-  // One entry stands for all who are at a hard question, unless they asked.
+  // An explanation for all answers no request for help.
+  const mayBeTold = students.filter((each) => NEEDS.includes(each.state) && each.state !== "asked");
   const [question, ...alsoHard] = ended ? [] : hard.filter((each) => !settled.value.includes(keyOf(each)));
-  const isAtIt = (each) => NEEDS.includes(each.state) && each.place?.questionId === question.questionId && !each.alerts.some((alert) => asksForHelp(alert, time.value));
-  const atQuestion = question ? students.filter(isAtIt) : [];
-  const together = !isOver && !question && isTogether(students);
-  if (!together) memory.isSplit = false;
-  const asOne = together && !memory.isSplit;
-  // While the class comes first, only those who asked stand below it.
-  const unsettled = students.filter((each) => each.id !== noted);
-  const listed = unsettled.map((each) => ((asOne && each.state !== "asked") || atQuestion.includes(each) ? { ...each, state: "work" } : each));
-  memory.rows = arrange(memory.rows, listed, me.value, memory.touchedAt, time.value);
-  const rows = memory.rows.map((row) => byId.get(row.id));
+  const atQuestion = question ? mayBeTold.filter((each) => each.place?.questionId === question.questionId) : [];
+  // The suggestion moves the rows below it, so it neither comes nor goes under a finger.
+  const touchedAt = ended ? -Infinity : memory.touchedAt;
+  if (!isTouched(touchedAt, time.value)) memory.isTogether = Boolean(isTogether(students));
+  const suggestsClass = memory.isTogether && !isSplit && !isOver && !question && mayBeTold.length > 1;
+  useEffect(() => void (memory.isTogether || setSplit(false)), [memory.isTogether]);
+
+  memory.rows = arrange(memory.rows, students, me.value, touchedAt, time.value);
+  const all = memory.rows.map(({ id, state, at }) => ({ ...byId.get(id), state, at }));
+  const rows = showsAll ? all : all.slice(0, SHOWN);
   onShown(rows);
 
   return html`<section
@@ -49,24 +52,28 @@ export function Next({ socket, students, ended, stillAt, rowOf, inLine, hard, wo
     onPointerMove=${touch}
     onKeyDown=${touch}
   >
-    ${own.map((each) => html`<${VisitOf} key=${each.id} socket=${socket} student=${each} />`)}
+    ${noting.value && html`<${Noted} socket=${socket} />`}
+    ${own.map((each) => html`<${Ask} key=${each.id} socket=${socket} student=${each} />`)}
     <${Unsent} />
     <h1 id="next">${ended ? words.lastLesson : words.next}</h1>
     ${ended && html`<${Ended} lesson=${ended} />`}
     ${alone.length > 0 && html`<p class="alone">${withList(words.alone, alone.map((each) => nameOf(each.id)))}</p>`}
     ${stillAt > 0 && html`<${Still} at=${stillAt} />`}
     ${isOver && rows.length > 0 && html`<p>${words.stillOpen}</p>`}
-    ${asOne && html`<${Class} socket=${socket} open=${together} students=${students} onSplit=${() => (memory.isSplit = true)} />`}
+    ${suggestsClass && html`<${Class} socket=${socket} open=${mayBeTold} students=${students} onSplit=${() => setSplit(true)} />`}
     ${question && html`<${Hard} socket=${socket} question=${question} others=${alsoHard.filter((each) => each.setId === question.setId)} students=${atQuestion} />`}
     ${rows.length
       ? html`<ol>
           ${rows.map((student, place) =>
-            place || asOne || question || isOver || own.length
+            place || suggestsClass || question || isOver || isBusy
               ? html`<${Row} key=${student.id} socket=${socket} student=${student} />`
               : html`<${First} key=${student.id} socket=${socket} student=${student} row=${rowOf(student.id)} />`,
           )}
         </ol>`
-      : !asOne && !question && !isOver && !own.length && html`<${Calm} students=${students} inLine=${inLine} />`}
+      : !question && !isOver && !isBusy && html`<${Calm} students=${students} inLine=${inLine} />`}
+    ${all.length > SHOWN && html`<p class="others">
+      <button class="bare" aria-expanded=${showsAll} onClick=${() => setShowsAll(!showsAll)}>${showsAll ? words.showFirst(SHOWN) : words.showOthers(all.length - SHOWN)}</button>
+    </p>`}
     ${!isOver && html`<${Rest} students=${students} />`}
     ${ended && html`<${Outcome} lesson=${ended} />`}
     <${Ending} socket=${socket} isStill=${stillAt > 0} work=${work} />
@@ -103,12 +110,11 @@ function Row({ socket, student }) {
   const text = {
     with: () => withName(words.taken, nameOf(student.who)),
     asked: () => html`${icon("hand")} ${words.askedAgo(time.value - student.at)}`,
-    look: () => words.look,
   }[state];
   return html`<li class=${`row ${state}`}>
     <h2><${Name} id=${student.id} /></h2>
     ${state !== "with" && html`<button onClick=${() => go(socket, student)}>${words.go}<span class="unseen" translate="no"> ${nameOf(student.id)}</span></button>`}
-    <p>${text ? text() : sentence(reasons(student, time.value).slice(0, 2)) || words.urgency[state]?.(time.value - student.at)}${atOf(student).map((each) => `, ${each}`)}</p>
+    <p>${text ? text() : sentence(reasons(student, time.value).slice(0, 2)) || (state === "look" ? words.look : words.urgency[state](time.value - student.at))}${atOf(student).map((each) => `, ${each}`)}</p>
   </li>`;
 }
 
@@ -116,10 +122,8 @@ function Row({ socket, student }) {
 function Class({ socket, open, students, onSplit }) {
   const since = Math.min(...open.map((each) => each.at));
   const present = students.filter(isPresent).length;
-  return html`<div class="first">
-    <h2>${words.theClass}</h2>
-    <p>${words.together(open.length, present, timeOf(wallOf(since)))}</p>
-    <p class="why">${words.oneForAll}</p>
+  return html`<div class="together">
+    <p><b>${words.together(open.length, present, timeOf(wallOf(since)))}</b> ${words.oneForAll}</p>
     <p class="do">
       <button class="main" onClick=${() => tellAll(socket, open)}>${words.tellAll}</button>
       <button onClick=${onSplit}>${words.oneByOne}</button>

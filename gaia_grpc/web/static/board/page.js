@@ -13,7 +13,7 @@ import { useSubscription } from "../subscription.js";
 import { board as words, byName, common, exactTimeOf, sets, term, timeOf } from "../words.js";
 import { Cover, covered, setCovered, useCover } from "./cover.js";
 import {
-  active, alerts, alertsKnown, classes, clock, followAlerts, followClasses, followRoom, going, groupBy, isAway, me,
+  active, alerts, alertsKnown, awaySince, classes, clock, followAlerts, followClasses, followRoom, going, groupBy, isAway, me,
   moveTime, ownerId, refused, room, time, wallOf,
 } from "./data.js";
 import { icon } from "./draw.js";
@@ -28,7 +28,7 @@ import { columnsFor, placeSeats, Room } from "./room.js";
 import { planOf, sharePlan } from "./seats.js";
 import { endedLesson, findSilence, findStill, isIn, NEEDS, readStudents, timeOfRecord } from "./students.js";
 import { isMuted, useSound, useWakeLock } from "./tell.js";
-import { sending, sendNote, trouble } from "./visits.js";
+import { closedByNotes, sending, sendNote, trouble, unsentTimes } from "./visits.js";
 import { WhoAreYou } from "./who.js";
 
 const LOST_MS = 10000; // shorter breaks are no news
@@ -43,7 +43,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
   useCover(socket);
   useEffect(() => {
     const leave = () => sendNote(socket);
-    const warn = (event) => sending.value.size && event.preventDefault();
+    const warn = (event) => sending.value.length && event.preventDefault();
     addEventListener("pagehide", leave);
     addEventListener("beforeunload", warn);
     return () => {
@@ -133,14 +133,20 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
 }
 
 function read(classroomId, standingOf) {
-  const { classroom, aggregates, lessons, visits } = room.value;
+  const { classroom, aggregates, lessons, visits, record } = room.value;
   const byStudent = groupBy(aggregates.values(), "studentId");
   const ids = [...new Set([...(classroom?.studentIds ?? []), ...byStudent.keys(), ...Object.keys(lessons)])].sort(byNumber);
   // The ids of an own class are random.
   if (classroomId.startsWith("own:")) ids.sort((a, b) => byName(fullNameOf(a), fullNameOf(b)));
   const here = [...alerts.value.values()].filter((each) => each.classroomId === classroomId);
   const records = { aggregates: byStudent, lessons, visits, alerts: groupBy(here, "studentId"), standingOf };
-  const own = { me: me.value, away: new Set(ids.filter(isAway)), going: going.value, sending: sending.value };
+  const own = {
+    me: me.value,
+    away: new Map(ids.filter(isAway).map((id) => [id, awaySince(id)])),
+    going: going.value,
+    sending: unsentTimes(),
+    overtaken: record.lesson?.state === "LESSON_STATE_ENDED_BY_TEACHER" ? null : closedByNotes(classroomId, time.value),
+  };
   return readStudents(ids, records, own, time.value);
 }
 

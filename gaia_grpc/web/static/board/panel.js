@@ -5,14 +5,14 @@ import { html, withName, withNames } from "../html.js";
 import { labelOf } from "../sets/presence.js";
 import { merge } from "../socket.js";
 import { board as words, dayOf, sets, term, timeOf } from "../words.js";
-import { away, isAway, joinVisits, me, time, today, wallOf } from "./data.js";
+import { isAway, joinVisits, me, setAway, time, wallOf } from "./data.js";
 import { icon, lesson } from "./draw.js";
 import { fullNameOf, nameOf } from "./names.js";
 import { Buttons } from "./next.js";
 import { sentence } from "./reasons.js";
-import { NEEDS, timeOfRecord } from "./students.js";
-import { go, noting } from "./visits.js";
-import { Unsent, VisitOf } from "./visit.js";
+import { NEEDS, statisticsOf, timeOfRecord } from "./students.js";
+import { go, isNoting } from "./visits.js";
+import { Ask, isVisiting, Noted, Unsent } from "./visit.js";
 
 export function Panel({ socket, classroomId, student, row, others, setId }) {
   const name = fullNameOf(student.id);
@@ -26,7 +26,7 @@ export function Panel({ socket, classroomId, student, row, others, setId }) {
   );
   const visits = joinVisits([...inAnyClass.values()], student.visits);
   const needsHelp = NEEDS.includes(student.state);
-  const mine = (student.state === "with" && student.who === me.value) || noting.value?.student.id === student.id;
+  const isOwn = isVisiting(student) || isNoting(student.id);
   return html`<section class="who" aria-labelledby="who">
     <a class="back" href=${classAddress(classroomId)}>${icon("back")} ${words.back(others)}</a>
     <div>
@@ -34,16 +34,16 @@ export function Panel({ socket, classroomId, student, row, others, setId }) {
       <p>${withNames((keep) => stateText(student, row, keep))} ${student.place && `${sentence([sets.atQuestion(student.place.number)])}.`}</p>
     </div>
     <${Unsent} />
-    ${mine
-      ? html`<${VisitOf} socket=${socket} student=${student} />`
-      : needsHelp
-        ? html`<${Buttons} socket=${socket} student=${student} />`
-        : html`<p class="do">
-            <button onClick=${() => go(socket, student)}>${words.go}</button>
-            <${Away} id=${student.id} />
-          </p>`}
+    ${needsHelp && html`<${Buttons} socket=${socket} student=${student} />`}
+    ${isNoting(student.id) && html`<${Noted} socket=${socket} />`}
+    ${isVisiting(student) && html`<${Ask} socket=${socket} student=${student} />`}
+    ${!needsHelp && !isOwn && html`<p class="do">
+      <button onClick=${() => go(socket, student)}>${words.go}</button>
+      <${Away} id=${student.id} />
+    </p>`}
     ${setId && html`<p><a class="button" href=${pageAddress("sets", classroomId, setId, student.id)}>${icon("sets")} ${withName(sets.answersOf, nameOf(student.id))}</a></p>`}
     <${Facts} student=${student} />
+    <${Statistics} student=${student} />
     ${student.alert && student.right + student.wrong > 0 && html`<${Chance} alert=${student.alert} name=${nameOf(student.id)} />`}
     ${student.lesson && html`<${Lesson} student=${student} />`}
     ${visits.length > 0 && html`<${Help} visits=${visits} />`}
@@ -60,8 +60,7 @@ function stateText(student, row, keep) {
 }
 
 function Away({ id }) {
-  const change = () => (away.value = { ...away.value, [id]: isAway(id) ? "" : today() });
-  return html`<button onClick=${change}>${isAway(id) ? words.backAgain : words.awayToday}</button>`;
+  return html`<button onClick=${() => setAway(id, !isAway(id))}>${isAway(id) ? words.backAgain : words.awayToday}</button>`;
 }
 
 function Facts({ student }) {
@@ -80,6 +79,19 @@ function Facts({ student }) {
       <tbody>${rows.map(([title, text]) => text && html`<tr key=${title}><th scope="row">${title}</th><td>${text}</td></tr>`)}</tbody>
     </table>
   </div>`;
+}
+
+// The statistics of the SDK's presets. Where the peer doesn't say which value is the latest, the range is shown.
+function Statistics({ student }) {
+  const textOf = ({ last, min = 0, max = 0 }) => (last === undefined && min !== max ? `${words.amount(min)}–${words.amount(max)}` : words.amount(last ?? max));
+  return statisticsOf(student.aggregates, Object.keys(words.statistics), time.value).map(
+    ({ appName, metrics }) => html`<div key=${appName} class="statistics">
+      <h2>${withName(words.fromApp, appName)}</h2>
+      <table class="facts">
+        <tbody>${metrics.map((each) => html`<tr key=${each.metricType}><th scope="row">${words.statistics[each.metricType]}</th><td>${textOf(each)}</td></tr>`)}</tbody>
+      </table>
+    </div>`,
+  );
 }
 
 function Chance({ alert, name }) {

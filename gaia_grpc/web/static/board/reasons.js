@@ -1,6 +1,7 @@
 // Why a student is on the list, in words. Made from counts and `evidence`, not from the cluster's
 // English explanation, so that it can be translated.
 import { board as words } from "../words.js";
+import { QUIET_MS } from "./students.js";
 
 const MINUTE_MS = 60000;
 
@@ -11,7 +12,7 @@ const startingWith = (evidence, prefix) =>
 
 // Returns short reasons, the most important first; none if the last minutes show none.
 export function reasons(student, now) {
-  const { right, wrong, hints, rightAt, alert } = student;
+  const { right, wrong, hints, rightAt, activeAt, alert } = student;
   const evidence = evidenceOf(alert);
   const found = [];
   const written = student.alerts?.find((each) => each.pattern === "wrong_answers");
@@ -25,13 +26,16 @@ export function reasons(student, now) {
   } else if (!wrong && startingWith(evidence, "errors_")) {
     found.push(words.errors(Math.round(startingWith(evidence, "errors_"))));
   }
+  // Hints may be the whole reason, so they come before what only adds to it.
+  if (hints > wrong) found.push(words.hints(hints));
+  if (activeAt && now - activeAt >= QUIET_MS) found.push(words.noWorkFor(now - activeAt));
   const pause = startingWith(evidence, "pause_seconds_");
   const corrections = startingWith(evidence, "corrections_");
   if (pause) found.push(words.pause(Math.round(pause)));
   if (corrections) found.push(words.corrections(Math.round(corrections)));
   if (startingWith(evidence, "accuracy_fall_")) found.push(words.fall);
-  if (rightAt && now - rightAt > 2 * MINUTE_MS) found.push(words.noRightFor(now - rightAt));
-  if (hints > 1 || (hints && !found.length)) found.push(words.hints(hints));
+  if (rightAt && now - rightAt > 2 * MINUTE_MS && now - activeAt < QUIET_MS) found.push(words.noRightFor(now - rightAt));
+  if (hints > 1 && hints <= wrong) found.push(words.hints(hints));
   return found;
 }
 

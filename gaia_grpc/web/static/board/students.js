@@ -4,9 +4,10 @@ import { entryOf } from "../stored.js";
 
 const MINUTE_MS = 60000;
 const WINDOW_MS = 5 * MINUTE_MS;
-const QUIET_MS = 2 * MINUTE_MS;
+export const QUIET_MS = 2 * MINUTE_MS;
 const HELPED_MS = 10 * MINUTE_MS;
 const MUTE_MS = 5 * MINUTE_MS; // an acknowledgement or a visit mutes an alert for so long
+const ASKED_MS = 15 * MINUTE_MS; // a request for help ends by itself after this time
 const TOGETHER_MS = 30000;
 const STEP_MS = 30000; // of the cluster's answers over time
 const STEPS = 10;
@@ -19,16 +20,24 @@ const OWN_APP = "gaia"; // the students' page
 const URGENCY = { SEVERITY_CRITICAL: "now", SEVERITY_HIGH: "soon", SEVERITY_MEDIUM: "look" };
 
 // Most urgent first. Only these states stand in the list "Who next".
-export const NEEDS = ["now", "asked", "soon", "look"];
+export const NEEDS = ["asked", "now", "soon", "look"];
 
 export const timeOfRecord = (timestamp) => (timestamp ? Date.parse(timestamp) : 0);
 
-export const asksForHelp = (alert, now) => alert.pattern === ASKED && Number(alert.mutedUntilMs ?? 0) <= now;
+export const isRequest = (alert) => alert.pattern === ASKED;
+
+export const asksForHelp = (alert, now) => isRequest(alert) && Number(alert.mutedUntilMs ?? 0) <= now;
+
+// Returns the state in which an alert lists its student; a low one lists nobody.
+export const urgencyOf = (alert) => (isRequest(alert) ? "asked" : URGENCY[alert.severity]);
+
+// Returns when an alert was last news. A repeated request changes no alert, so only the metrics show it.
+export const newsTimeOf = (alert, { helpAt }) => Math.max(timeOfRecord(alert.createTime), isRequest(alert) ? helpAt : 0);
 
 // Adds up the windows of one student in all apps. The cluster counts the answers, and the server says
 // of what `kind` each metric type is.
 export function addUp(aggregates, now) {
-  const sum = { right: 0, wrong: 0, hints: 0, handIns: 0, rightAt: 0, activeAt: 0, signalAt: 0, app: "" };
+  const sum = { right: 0, wrong: 0, hints: 0, handIns: 0, rightAt: 0, helpAt: 0, activeAt: 0, signalAt: 0, app: "" };
   for (const { appName, metrics = [], answers } of aggregates) {
     answers?.right?.forEach((count, at) => {
       if ((Number(answers.firstStep ?? 0) + at + 1) * STEP_MS <= now - WINDOW_MS) return;
@@ -39,6 +48,7 @@ export function addUp(aggregates, now) {
       const at = Number(lastTimeMs ?? 0);
       if (!Number(count ?? 0)) continue;
       if (at > sum.signalAt) [sum.signalAt, sum.app] = [at, appName];
+      if (kind === "help" && amount > 0) sum.helpAt = Math.max(sum.helpAt, at);
       if (at <= now - WINDOW_MS) continue; // all of it has left the window
       const isRight = kind === "accuracy" ? (mean > 1 ? mean / 100 : mean) > 0.5 : kind === "right" && amount > 0;
       if (isRight) sum.rightAt = Math.max(sum.rightAt, at);
@@ -77,10 +87,19 @@ export function answersOverTime(aggregates, now) {
   return [...right, ...wrong].some(Boolean) ? { right, wrong } : { activity };
 }
 
+// Returns the metrics of the last 5 minutes that have one of these types, by app and in the order of `types`.
+export function statisticsOf(aggregates, types, now) {
+  const isRecent = (metric) => Number(metric.count ?? 0) > 0 && Number(metric.lastTimeMs) > now - WINDOW_MS;
+  return aggregates
+    .map(({ appName, metrics = [] }) => ({ appName, metrics: types.flatMap((type) => metrics.filter((each) => each.metricType === type && isRecent(each))) }))
+    .filter(({ metrics }) => metrics.length);
+}
+
 // Returns one record a student: `state`, since when (`at`), and what the board says about it.
 //
 // records: { aggregates, lessons, visits, alerts } of this class, by student id, and `standingOf` if it uses GAIA's own page
-// own: { me, away, going, sending }, what this browser knows
+// own: what this browser knows. `me`, and by student id the times of this teacher's actions: `away`, `going`, and
+//   `sending` (noted, but not in the cluster yet). Also `overtaken`, the requests that an earlier action has closed.
 export function readStudents(ids, records, own, now) {
   return ids.map((id) => {
     const alerts = records.alerts.get(id) ?? [];
@@ -90,7 +109,7 @@ export function readStudents(ids, records, own, now) {
     const lesson = entryOf(records.lessons, id);
     sum.signalAt ||= Math.min(Number(lesson?.last_ms ?? 0), now);
     const recent = answersOverTime(aggregates, now);
-    const student = { id, alerts, visits, lesson, recent, earlier: earlierAnswers(lesson, now), ...sum, who: "" };
+    const student = { id, alerts, visits, aggregates, lesson, recent, earlier: earlierAnswers(lesson, now), ...sum };
     Object.assign(student, stateOf(student, own, now));
     const standing = records.standingOf?.(id);
     return Object.assign(student, { standing, place: standing?.place }, standing && toldByPage(student, standing, now));
@@ -111,35 +130,71 @@ function toldByPage(student, standing, now) {
   return { state: standing.state, at: standing.sinceMs, byMetrics: student.state };
 }
 
+const mutedUntil = (alert) => Number(alert.mutedUntilMs ?? 0);
+const mutedAt = (alert) => mutedUntil(alert) - MUTE_MS;
+
+// Returns the visit that a teacher has begun and not noted: { who, at }, or undefined.
+function visitOf({ id, alerts, visits }, own, now) {
+  if (own.going.has(id)) return { who: own.me, at: own.going.get(id) };
+  if (own.sending.has(id)) return undefined;
+  // A visit mutes the alert anew. So a mute that began after the last visit is a teacher on the way.
+  const visitedAt = timeOfRecord(visits[0]?.createTime);
+  const joined = alerts.find(
+    (each) => each.state === "ALERT_STATE_ACKNOWLEDGED" && each.mutedUntilMs !== each.visitMuteMs && mutedUntil(each) > now && mutedAt(each) > visitedAt + 1000,
+  );
+  return joined && { who: joined.acknowledgedBy, at: mutedAt(joined) };
+}
+
+// The cluster closes all of a student's requests when a visit is noted, also one that came after the visit.
+// Returns that request as a list, until a teacher answers it.
+function overtakenRequests(student, own, now) {
+  const { alert, actedAt } = own.overtaken?.get(student.id) ?? {};
+  if (!alert || student.alerts.some(isRequest)) return [];
+  const askedAt = newsTimeOf(alert, student);
+  const isVisitedSince = timeOfRecord(student.visits[0]?.createTime) > Number(alert.resolvedAtMs);
+  return askedAt > actedAt && now - askedAt < ASKED_MS && !isVisitedSince ? [alert] : [];
+}
+
+// Returns the alerts that list a student, the most urgent first. An action hides only what came before it.
+function needsOf(student, alerts, visit, own, now) {
+  const goingAt = own.going.get(student.id) ?? 0;
+  // An "I'll go" that is never noted ends with its mute, as on the boards of the other teachers.
+  const actedAt = Math.max(now - goingAt < MUTE_MS ? goingAt : 0, own.sending.get(student.id) ?? 0, own.away.get(student.id) ?? 0);
+  const isAttended = visit && alerts.some((each) => each.state === "ALERT_STATE_ACKNOWLEDGED" && mutedUntil(each) > now);
+  const isNeed = (alert) => {
+    const newsAt = newsTimeOf(alert, student);
+    if (!urgencyOf(alert) || newsAt <= actedAt) return false;
+    if (mutedUntil(alert) > now) return isRequest(alert) && student.helpAt > Math.max(mutedAt(alert), timeOfRecord(alert.createTime));
+    // The pauses and errors of a student who talks with a teacher are no reason to send another.
+    return isRequest(alert) || !isAttended;
+  };
+  const rank = (alert) => NEEDS.indexOf(urgencyOf(alert));
+  return alerts.filter(isNeed).sort((a, b) => rank(a) - rank(b) || timeOfRecord(a.createTime) - timeOfRecord(b.createTime));
+}
+
+// Besides the state it returns the open `visit`, and `newsAt`: an action now answers all up to that time.
 function stateOf(student, own, now) {
+  const alerts = [...student.alerts, ...overtakenRequests(student, own, now)];
+  const visit = visitOf(student, own, now);
+  const known = { visit, who: visit?.who ?? "", newsAt: Math.max(now, student.helpAt, ...alerts.map((each) => newsTimeOf(each, student))) };
+  const needs = needsOf(student, alerts, visit, own, now);
+  if (!needs.length) return { ...known, ...unlistedStateOf(student, visit, own, now) };
+  const [alert] = needs;
+  const risk = Math.max(...needs.map((each) => each.confidence ?? 0));
+  const mine = alerts.some((each) => each.teacherId === own.me);
+  return { ...known, state: urgencyOf(alert), at: timeOfRecord(alert.createTime), alert, risk, mine };
+}
+
+function unlistedStateOf(student, visit, own, now) {
   const { id, alerts, visits } = student;
+  // The teacher has answered, and the cluster does not know it yet.
+  if (own.sending.has(id)) return { state: "noted", at: now };
+  if (visit) return { state: "with", at: visit.at };
   if (own.away.has(id)) return { state: "away", at: now };
 
   const visitedAt = timeOfRecord(visits[0]?.createTime);
-  const muted = (alert) => Number(alert.mutedUntilMs ?? 0) > now;
-  // A visit mutes the alert anew. So a mute that began after the last visit is a teacher on the way.
-  const joined = alerts.find(
-    (each) =>
-      each.state === "ALERT_STATE_ACKNOWLEDGED" &&
-      muted(each) &&
-      Number(each.mutedUntilMs) - MUTE_MS > visitedAt + 1000,
-  );
-  if (own.going.has(id)) return { state: "with", at: own.going.get(id), who: own.me };
-  // The teacher has answered, and the cluster does not know it yet.
-  if (own.sending.has(id)) return { state: "noted", at: now };
-  if (joined) return { state: "with", at: Number(joined.mutedUntilMs) - MUTE_MS, who: joined.acknowledgedBy };
-
-  const urgency = (each) => (each.pattern === ASKED ? "asked" : URGENCY[each.severity]);
-  const needs = alerts
-    .filter((each) => !muted(each) && urgency(each))
-    .map((each) => ({ state: urgency(each), at: timeOfRecord(each.createTime), alert: each }));
-  if (needs.length) {
-    needs.sort((a, b) => NEEDS.indexOf(a.state) - NEEDS.indexOf(b.state) || a.at - b.at);
-    return { ...needs[0], mine: alerts.some((each) => each.teacherId === own.me) };
-  }
-
-  const snoozed = alerts.find((each) => muted(each) && urgency(each) && each.state !== "ALERT_STATE_ACKNOWLEDGED");
-  if (snoozed) return { state: "later", at: Number(snoozed.mutedUntilMs) };
+  const snoozed = alerts.find((each) => mutedUntil(each) > now && urgencyOf(each) && each.state !== "ALERT_STATE_ACKNOWLEDGED");
+  if (snoozed) return { state: "later", at: mutedUntil(snoozed) };
   if (!student.signalAt) return { state: "blank", at: now };
   if (now - student.signalAt >= WINDOW_MS) return { state: "gone", at: student.signalAt };
   const activeAt = student.activeAt || student.signalAt;

@@ -1,44 +1,44 @@
 // "You are with Ben. What did you do?", and then what was noted.
-import { html, withName } from "../html.js";
+import { html, withName, withNames } from "../html.js";
 import { board as words, timeOf } from "../words.js";
-import { clock } from "./data.js";
+import { clock, me } from "./data.js";
 import { icon } from "./draw.js";
 import { nameOf } from "./names.js";
-import { LATER, NO_NEED, noNeed, note, noting, openNote, putBack, sending, sendNote, typeNote, undo } from "./visits.js";
+import { isNoting, LATER, NO_NEED, note, noting, openNote, putBack, sending, sendNote, typeNote, undo } from "./visits.js";
 
-export function VisitOf({ socket, student }) {
-  const noted = noting.value?.student.id === student.id ? noting.value : null;
-  return noted
-    ? html`<${Noted} socket=${socket} noted=${noted} />`
-    : html`<${Ask} socket=${socket} student=${student} />`;
-}
+// Whether this teacher is with a student, and has not said yet what she did.
+export const isVisiting = ({ id, visit }) => Boolean(visit) && visit.who === me.value && !isNoting(id);
 
 const PROMPT_MS = 1000; // an answer of the cluster within this time needs no word
 
 const titleOf = ({ kind }) => words.kinds[kind] ?? words.without[kind];
 
+// Returns a text about the students of a note, with a few of their names.
+const about = ({ students }, text) => withNames((keep) => text(words.names(students.map((each) => keep(nameOf(each.id))))));
+
 // What was noted and has not reached the cluster yet.
 export const Unsent = () =>
-  [...sending.value.values()]
+  sending.value
     .filter((each) => clock.value - each.sentAt > PROMPT_MS)
-    .map((each) => html`<div key=${each.student.id} class="visit" role="status">
+    .map((each) => html`<div key=${each.at} class="visit" role="status">
       <h2>${icon("clock")} ${titleOf(each)}</h2>
-      <p>${withName(words.willBeSent, nameOf(each.student.id))}</p>
+      <p>${about(each, words.willBeSent)}</p>
     </div>`);
 
-const Ask = ({ socket, student }) => html`<div class="visit">
+export const Ask = ({ socket, student }) => html`<div class="visit">
   <h2>${withName(words.youAreWith, nameOf(student.id))}</h2>
   <p>${words.whatDidYouDo}</p>
   <div class="chips">
     ${Object.entries(words.kinds).map(
       ([kind, text]) => html`<button key=${kind} onClick=${() => note(socket, student, kind)}>${text}</button>`,
     )}
-    <button class="bare" onClick=${() => noNeed(socket, student)}>${words.noHelpNeeded}</button>
+    <button class="bare" onClick=${() => note(socket, student, NO_NEED)}>${words.noHelpNeeded}</button>
     <button class="bare" onClick=${() => putBack(socket, student)}>${words.notGoing}</button>
   </div>
 </div>`;
 
-function Noted({ socket, noted }) {
+export function Noted({ socket }) {
+  const noted = noting.value;
   const isVisit = ![LATER, NO_NEED].includes(noted.kind);
   const send = (event) => {
     event.preventDefault();
@@ -46,7 +46,7 @@ function Noted({ socket, noted }) {
   };
   return html`<div class="visit" role="status">
     <h2>${icon("check")} ${titleOf(noted)}</h2>
-    <p>${withName((name) => (isVisit ? words.noted(name, timeOf(noted.at)) : name), nameOf(noted.student.id))}</p>
+    <p>${about(noted, (names) => (isVisit ? words.noted(names, timeOf(noted.at)) : names))}</p>
     ${noted.isOpen
       ? html`<form class="do" onSubmit=${send}>
           <input name="note" value=${noted.note} onInput=${(event) => typeNote(event.target.value)} aria-label=${words.note} maxlength="1000" autocomplete="off" ref=${(input) => input?.focus()} />

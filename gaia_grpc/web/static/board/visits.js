@@ -1,7 +1,8 @@
 // What a teacher does about a student: two taps for one visit. The log takes nothing back, so it is
 // sent after 5 s, or at once if something else is done.
 import { batch, signal } from "@preact/signals";
-import { addVisit, changed, going, me, takeAlert, time } from "./data.js";
+import { addVisit, changed, closedRequests, going, isAway, me, setAway, takeAlert } from "./data.js";
+import { isRequest, newsTimeOf, timeOfRecord, urgencyOf } from "./students.js";
 
 const UNDO_MS = 5000;
 const LATER_MS = 5 * 60000;
@@ -11,8 +12,11 @@ export const LATER = "later";
 export const NO_NEED = "no_need";
 const OVER = ["FAILED_PRECONDITION", "NOT_FOUND"]; // the alert has ended meanwhile
 
-export const noting = signal(null); // { student, kind, note, at, isOpen } until it is sent
-export const sending = signal(new Map()); // student -> the same, until the cluster has answered
+// Each of the `students` of a note has `actedAt`: the note answers what happened up to that time.
+export const noting = signal(null); // { students, kind, note, at, isOpen } until it is sent
+export const sending = signal([]); // the same with `sentAt`, until the cluster has answered
+// student -> { actedAt, closedAt, until }: the last note, when it closed the alerts, and the end of a "Later" after it
+const lastNotes = signal(new Map());
 export const trouble = signal(""); // why the last action was refused
 
 let timer = 0;
@@ -34,37 +38,56 @@ async function act(socket, request) {
   }
 }
 
-const each = (socket, student, request) =>
-  Promise.all(student.alerts.map((alert) => act(socket, { ...request, alert_id: alert.alertId })));
+const each = (socket, alerts, request) => Promise.all(alerts.map((alert) => act(socket, { ...request, alert_id: alert.alertId })));
+
+export const isNoting = (id) => Boolean(noting.value?.students.some((student) => student.id === id));
+
+// Returns `actedAt` by student, for the notes that the cluster does not have yet.
+export const unsentTimes = () =>
+  new Map([...sending.value, noting.value].flatMap((noted) => noted?.students ?? []).map(({ id, actedAt }) => [id, actedAt]));
+
+// Returns by student { alert, actedAt }: the request of this class that this teacher's last note has closed.
+export function closedByNotes(classroomId, now) {
+  const found = new Map();
+  for (const [id, { actedAt, closedAt, until = 0 }] of lastNotes.value) {
+    const alert = closedRequests.value.get(id);
+    const isClosedByNote = alert?.classroomId === classroomId && Number(alert.resolvedAtMs) === closedAt;
+    if (isClosedByNote && until <= now) found.set(id, { alert: { ...alert, mutedUntilMs: 0 }, actedAt });
+  }
+  return found;
+}
 
 export function go(socket, student) {
   sendNote(socket);
-  going.value = changed(going.value, student.id, time.value);
-  each(socket, student, { do: "acknowledge" });
+  if (isAway(student.id)) setAway(student.id, false);
+  going.value = changed(going.value, student.id, student.newsAt);
+  each(socket, student.alerts, { do: "acknowledge" });
 }
 
-export const later = (socket, student) => note(socket, student, LATER);
-export const noNeed = (socket, student) => note(socket, student, NO_NEED);
+export const later = (socket, student) => begin(socket, [{ ...student, actedAt: student.newsAt }], LATER);
+export const noNeed = (socket, student) => begin(socket, [{ ...student, actedAt: student.newsAt }], NO_NEED);
+
+// Notes how the open visit to a student has ended.
+export const note = (socket, student, kind) => begin(socket, [{ ...student, actedAt: student.visit.at }], kind);
+
+// Notes one explanation to many students.
+export function tellAll(socket, students) {
+  if (students.length) begin(socket, students.map((student) => ({ ...student, actedAt: student.newsAt })), "guidance");
+}
 
 // Puts a student back on the list whom this teacher wanted to see.
 export function putBack(socket, student) {
   leave(student);
-  each(socket, student, { do: "snooze", seconds: 1 });
-}
-
-// Acknowledges the alerts of many students, for one explanation to all.
-export function tellAll(socket, students) {
-  sendNote(socket);
-  for (const student of students) each(socket, student, { do: "acknowledge" });
+  each(socket, student.alerts, { do: "snooze", seconds: 1 });
 }
 
 function leave(student) {
   going.value = changed(going.value, student.id, undefined);
 }
 
-export function note(socket, student, kind) {
+function begin(socket, students, kind) {
   sendNote(socket);
-  noting.value = { student, kind, note: "", at: Date.now(), isOpen: false };
+  noting.value = { students, kind, note: "", at: Date.now(), isOpen: false };
   timer = setTimeout(() => sendNote(socket), UNDO_MS);
 }
 
@@ -86,26 +109,41 @@ export async function sendNote(socket) {
   clearTimeout(timer);
   const noted = noting.value;
   if (!noted) return;
-  const { student } = noted;
+  const sent = { ...noted, sentAt: Date.now() };
   batch(() => {
     noting.value = null;
-    sending.value = changed(sending.value, student.id, { ...noted, sentAt: Date.now() });
-    leave(student);
+    sending.value = [...sending.value, sent];
+    noted.students.forEach(leave);
   });
-  await send(socket, noted);
-  if (sending.value.get(student.id)?.at === noted.at) sending.value = changed(sending.value, student.id, undefined);
+  await Promise.all(noted.students.map((student) => send(socket, student, noted)));
+  sending.value = sending.value.filter((other) => other !== sent);
 }
 
-async function send(socket, { student, kind, note: text }) {
-  if (kind === LATER) return each(socket, student, { do: "snooze", seconds: LATER_MS / 1000 });
-  if (kind === NO_NEED) return each(socket, student, { do: "resolve" });
-  const done = await act(socket, {
-    do: "intervene",
-    kind,
-    note: text,
-    student_id: student.id,
-    alert_id: student.alerts[0]?.alertId ?? "",
-    app_name: student.app,
-  });
-  if (done) addVisit(done.intervention);
+async function send(socket, student, { kind, note: text }) {
+  const { id, actedAt } = student;
+  const answered = student.alerts.filter((alert) => newsTimeOf(alert, student) <= actedAt);
+  const remember = (fields) => (lastNotes.value = changed(lastNotes.value, id, fields));
+  if (kind === LATER) {
+    remember({ ...lastNotes.value.get(id), until: actedAt + LATER_MS });
+    await each(socket, answered, { do: "snooze", seconds: LATER_MS / 1000 });
+  } else if (kind === NO_NEED) {
+    const closed = await each(socket, answered, { do: "resolve" });
+    const request = closed.find((done) => done && isRequest(done.alert));
+    remember({ actedAt, closedAt: Number(request?.alert.resolvedAtMs) });
+  } else {
+    const visit = await intervene(socket, student, answered, { kind, note: text });
+    if (!visit) return;
+    addVisit(visit);
+    remember({ actedAt, closedAt: timeOfRecord(visit.createTime) });
+  }
+}
+
+// Returns the stored visit; nothing if it was refused.
+async function intervene(socket, student, answered, fields) {
+  const [named = answered[0], ...others] = answered.filter(urgencyOf);
+  // A visit mutes only the alert that it names. Without "I'll go", the others are not muted yet.
+  const unmuted = others.filter((alert) => !isRequest(alert) && Number(alert.mutedUntilMs ?? 0) <= student.newsAt);
+  if (unmuted.length) await each(socket, unmuted, { do: "acknowledge" });
+  const done = await act(socket, { do: "intervene", ...fields, student_id: student.id, alert_id: named?.alertId ?? "", app_name: student.app });
+  return done?.intervention;
 }
