@@ -20,6 +20,8 @@ _FULL = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
 NO_DESCRIPTOR = (errno.EMFILE, errno.ENFILE)
 _FULL_SYNC: int | None = getattr(fcntl, "F_FULLFSYNC", None)
 """On macOS plain fsync only reaches the drive's cache."""
+_NO_FULL_SYNC = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EINVAL)
+"""The errors of file systems that lack it, such as SMB shares."""
 
 
 def is_full(error: OSError) -> bool:
@@ -42,9 +44,15 @@ def translate_os_error(error: OSError, where: str, doing: str) -> StorageError:
 def sync_descriptor(descriptor: int) -> None:
     """Syncs all the way to the medium; raises `OSError`."""
     if _FULL_SYNC is not None:
-        fcntl.fcntl(descriptor, _FULL_SYNC)
-    else:
-        os.fsync(descriptor)
+        try:
+            fcntl.fcntl(descriptor, _FULL_SYNC)
+        except OSError as error:
+            # After a real failure, a second sync could report success for lost data.
+            if error.errno not in _NO_FULL_SYNC:
+                raise
+        else:
+            return
+    os.fsync(descriptor)
 
 
 class ReadableFile(Protocol):

@@ -2,12 +2,20 @@
 
 from __future__ import annotations
 
+import errno
+import fcntl
 import hashlib
+import os
 from pathlib import Path
 
 import pytest
 
-from gaia_grpc.errors import NotFoundError, StorageDamagedError, StorageFullError
+from gaia_grpc.errors import (
+    NotFoundError,
+    StorageDamagedError,
+    StorageFailedError,
+    StorageFullError,
+)
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
 from gaia_grpc.storage.backup_file import check_backup, read_backup, write_backup
 from gaia_grpc.storage.files import SystemFile
@@ -27,6 +35,31 @@ def test_what_was_written_is_read(tmp_path: Path) -> None:
     assert check_backup(path) == info
     assert b"".join(read_backup(path)) == CONTENT
     assert [found.name for found in tmp_path.iterdir()] == ["school.backup"]
+
+
+def fail_full_sync(monkeypatch, code):
+    """Imitates macOS. Returns a list of the inodes that get a plain fsync."""
+
+    def full_sync(*_):
+        raise OSError(code, os.strerror(code))
+
+    synced = []
+    monkeypatch.setattr("gaia_grpc.storage.files._FULL_SYNC", 51)
+    monkeypatch.setattr(fcntl, "fcntl", full_sync)
+    monkeypatch.setattr(os, "fsync", lambda file: synced.append(os.fstat(file).st_ino))
+    return synced
+
+
+def test_a_share_of_a_mac_gets_a_plain_fsync(tmp_path, monkeypatch):
+    synced = fail_full_sync(monkeypatch, errno.ENOTSUP)
+    assert write_backup(path := tmp_path / "b", META, pieces()) == check_backup(path)
+    assert path.stat().st_ino in synced
+
+
+def test_a_failed_sync_of_a_mac_is_not_retried(tmp_path, monkeypatch):
+    fail_full_sync(monkeypatch, errno.EIO)
+    with pytest.raises(StorageFailedError):
+        write_backup(tmp_path / "b", META, pieces())
 
 
 def test_an_empty_state_is_a_backup_too(tmp_path: Path) -> None:
