@@ -9,6 +9,7 @@ database.py           one SQLite database: opening, transactions, errors
 rows.py               the checksums of its rows
 free_pages.py         gives free space back; removes deleted data for good
 wal_check.py          tells a torn end of the journal from real damage
+journal_rows.py       reads commit numbers from the pages behind that end
 
 snapshots.py          the snapshot files of a peer
 snapshot_handles.py   one such file, open for writing, reading or receiving

@@ -20,7 +20,7 @@ from __future__ import annotations
 import os
 import sqlite3
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from gaia_grpc.errors import (
@@ -31,7 +31,7 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.storage.files import SystemFiles, is_full
 from gaia_grpc.storage.rows import damaged
-from gaia_grpc.storage.wal_check import scan_journal
+from gaia_grpc.storage.wal_check import HEADER_BYTES, Mark, scan_journal
 
 APPLICATION_ID = 0x47414941
 """`GAIA` in ASCII, in the header of the database file (`file` and `sqlite3` show it)."""
@@ -95,20 +95,29 @@ def translate(error: sqlite3.Error, path: Path, doing: str) -> StorageError:
 class Database:
     """A connection that one process owns. Only one thread at a time may call it."""
 
-    def __init__(self, path: Path) -> None:
-        """Opens or creates `path`, finishes or drops an interrupted commit, and checks all pages.
+    def __init__(self, path: Path, mark: Mark | None = None) -> None:
+        """Opens or creates `path`, and checks its journal and all pages. Advances `mark` to what
+        the journal proves. Call `accept` before the first write to an existing database.
 
         Raises `StartupError` (in use, not writable) or `StorageDamagedError`.
         """
         self.path = path
         self._failed: StorageFailedError | None = None
-        journal_path = path.with_name(path.name + "-wal")
-        journal = scan_journal(journal_path)
+        self._journal_path = path.with_name(path.name + "-wal")
+        self._second_name = path.with_name(path.name + "-wal.kept")
         try:
+            journal = scan_journal(self._journal_path)
+            self._keeps_journal = journal.size_bytes > HEADER_BYTES
+            self._is_new = not path.exists() or path.stat().st_size == 0
+            if journal.has_lost_commits:
+                raise damaged(str(self._journal_path), "the journal is damaged before its end")
+            if self._is_new and self._keeps_journal:
+                raise damaged(str(path), "it is empty, but its journal is not")
+            if mark is not None:
+                mark.advance(journal.acknowledged)
             _touch(path)
-            is_new = path.stat().st_size == 0
-            if not is_new:
-                _touch(journal_path)
+            if not self._is_new:
+                _touch(self._journal_path)
             # SQLite syncs the name of a new journal too, but ignores an error of that sync.
             fsync_directory(path.parent)
             self.connection = sqlite3.connect(
@@ -118,33 +127,54 @@ class Database:
             raise StartupError(f"{path}: can't be opened: {error}") from error
         # Damaged text must fail its CRC, not the decoder.
         self.connection.text_factory = lambda data: data.decode(errors="replace")
-        try:
+        with self._opening():
             for pragma in _PRAGMAS:
-                # That one commits a frame, which would count as recovered.
-                if is_new or pragma != _AUTO_VACUUM:
+                # That one commits a frame, which would overwrite what SQLite has not recovered.
+                if self._is_new or pragma != _AUTO_VACUUM:
                     self.connection.execute(pragma).fetchone()
-            _, recovered, _ = self.connection.execute("PRAGMA wal_checkpoint(PASSIVE)").fetchone()
-            if journal.lost_commits(recovered):
-                raise damaged(f"{path}-wal", "the journal is damaged before its end")
-            if not is_new:
+            (verdict,) = self.connection.execute("PRAGMA quick_check(1)").fetchone()
+            if verdict != "ok":
+                raise damaged(str(path), " ".join(str(verdict).split()))
+
+    def accept(self) -> None:
+        """Finishes or drops an interrupted commit, once the content has passed all checks.
+
+        Raises `StartupError`, or like a transaction.
+        """
+        self._keeps_journal = False
+        with self._opening():
+            self.connection.execute("PRAGMA wal_checkpoint(PASSIVE)").fetchone()
+            if not self._is_new:
                 self.connection.execute(_AUTO_VACUUM).fetchone()
             # Recovery may have used pages of the page cache that never reached the disk: a failed
             # fsync may have ended the last run. So all is written and synced again (Rebello et al.,
             # ATC'20).
             self.checkpoint(truncate=True)
-            (verdict,) = self.connection.execute("PRAGMA quick_check(1)").fetchone()
-            if verdict != "ok":
-                raise damaged(str(path), " ".join(str(verdict).split()))
+        try:
+            self._second_name.unlink(missing_ok=True)  # left by a crash in `abandon`
+            # Otherwise a power failure could leave a torn new header in front of the old frames.
+            with suppress(FileNotFoundError), self._journal_path.open("rb") as journal:
+                os.fsync(journal.fileno())
+        except OSError as error:
+            raise StorageFailedError(
+                f"{self.path}: emptying the journal failed: {error}"
+            ) from error
+
+    @contextmanager
+    def _opening(self) -> Iterator[None]:
+        """Abandons the database at an error, and translates SQLite's errors."""
+        try:
+            yield
         except sqlite3.Error as error:
-            self.connection.close()
+            self.abandon()
             code = getattr(error, "sqlite_errorcode", 0) & 0xFF
             if code in (sqlite3.SQLITE_CORRUPT, sqlite3.SQLITE_NOTADB):
-                raise translate(error, path, "opening") from error
+                raise translate(error, self.path, "opening") from error
             if code in (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED):
-                raise StartupError(f"{path}: in use by another process") from error
-            raise StartupError(f"{path}: can't be opened: {error}") from error
+                raise StartupError(f"{self.path}: in use by another process") from error
+            raise StartupError(f"{self.path}: can't be opened: {error}") from error
         except StorageError:
-            self.connection.close()
+            self.abandon()
             raise
 
     def is_blank(self) -> bool:
@@ -262,8 +292,22 @@ class Database:
         self.checkpoint(truncate=True)
 
     def abandon(self) -> None:
-        """Closes after a refused start, without a second error that would hide the reason."""
+        """Closes after a refused start, without a second error that would hide the reason.
+
+        Closing makes SQLite delete the journal, which may have the last copy of a commit. Before
+        `accept`, a hard link preserves it, and needs no space. No verdict depends on that link.
+        """
+        keeps_journal, self._keeps_journal = self._keeps_journal, False
+        if keeps_journal:
+            with suppress(OSError):
+                os.link(self._journal_path, self._second_name)
         self.connection.close()
+        if keeps_journal:
+            with suppress(OSError):
+                if self._journal_path.exists():
+                    self._second_name.unlink()
+                else:
+                    self._second_name.rename(self._journal_path)
 
     def close(self) -> None:
         """Checkpoints and closes; after a failure it only closes."""

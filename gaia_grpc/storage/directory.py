@@ -104,13 +104,14 @@ class DataDirectory:
                 raise StartupError(f"{path}: can't be written: {error.strerror}") from error
             undo.callback(mark.close, sync=False)
             snapshots = _open_snapshots(path)
-            database = Database(path / DATABASE_NAME)
+            database = Database(path / DATABASE_NAME, mark)
             undo.callback(database.abandon)
             if database.is_blank():
                 if mark.read() > 0:
                     raise damaged(str(database.path), "it is empty, but was written to before")
                 if snapshots.latest() is not None:
                     raise damaged(str(database.path), "it is empty, but snapshots are here")
+                database.accept()
                 _create(database, node_id)
                 database.close()
                 database = Database(path / DATABASE_NAME)
@@ -120,6 +121,7 @@ class DataDirectory:
                 raise StartupError(f"{path}: belongs to peer {identity.node_id}, not to {node_id}")
             log = SqliteLog(database, mark, snapshots)
             restored = log.load()
+            database.accept()
             snapshots.drop_newer(restored.snapshot)
             if restored.snapshot is not None:
                 snapshots.drop_older(restored.snapshot)

@@ -47,5 +47,6 @@ def damaged(where: str, what: str) -> StorageDamagedError:
     """
     return StorageDamagedError(
         f"{where}: {what}; this copy can't be trusted: move the data directory away, remove this "
-        "peer from the cluster and start it again with --join"
+        "peer from the cluster and start it again with --join; if no other peer has the data, "
+        "restore a backup"
     )

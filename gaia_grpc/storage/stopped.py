@@ -61,7 +61,7 @@ def read_stopped(path: Path) -> Iterator[StoppedDirectory]:
             raise StartupError(f"{path}: can't be read: {error}") from error
         stack.callback(mark.close, sync=False)
         try:
-            database = Database(copy / DATABASE_NAME)
+            database = Database(copy / DATABASE_NAME, mark)
             stack.callback(database.abandon)
             identity = read_identity(database, path)
             folder = path / SNAPSHOTS_NAME

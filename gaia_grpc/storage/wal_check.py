@@ -2,7 +2,7 @@
 
 SQLite stops its recovery at the first journal frame with a bad checksum, and drops the rest without
 an error. That is right for a torn end: that commit was never acknowledged. It is wrong for a
-flipped bit in the middle, because acknowledged commits follow it. Two independent checks find this:
+flipped bit in the middle, because acknowledged commits follow it. Three checks find this:
 
 - **frames**: with `synchronous=FULL` a commit is on disk before the next one begins. So at most one
   commit frame can lie behind the end of a torn journal; two of them mean damage in the middle. A
@@ -10,12 +10,18 @@ flipped bit in the middle, because acknowledged commits follow it. Two independe
 - **mark**: after each commit its number is written to a small file beside the database, without
   fsync. It can lag (power failure) but never lead. So a mark above the recovered number proves that
   an acknowledged commit is gone. This also works after a killed process: the page cache survives.
+- **rows**: a row with commit number N, in a frame behind the end, proves that commit N - 1 was
+  acknowledged. The mark is advanced to that. This finds a commit whose frame header is erased.
 
-Neither check finds this case: a power failure, with damage to the journal frames of exactly the
-last commit before it, while the mark of that commit was still in the page cache. (The kernel writes
-the mark within some 30 s; a clean stop syncs it.) This commit then looks as if it was torn before
-its fsync returned, and is dropped. So this peer forgets one acknowledged write, either a vote or
-entries.
+The journal is judged before SQLite opens it, because SQLite deletes it when it closes. So a refusal
+needs no write, and each later start comes to the same verdict.
+
+No check finds this case: a power failure, with damage to the journal frames of the last commit
+before it, while the mark of that commit was still in the page cache. (The kernel writes the mark
+within some 30 s; a clean stop syncs it.) This commit then looks as if it was torn before its fsync
+returned, and is dropped. So this peer forgets one acknowledged write, either a vote or entries. It
+forgets more only if the damage erases commit frames, and no intact row of a later commit is left.
+An entry that is larger than a page does not count as such a row.
 
 A committed entry is lost that way only if the peers with the other copies are also away while this
 one takes part in an election. Only a second durable write after each commit could tell the two
@@ -28,8 +34,12 @@ from __future__ import annotations
 import os
 import struct
 import zlib
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from typing import BinaryIO
+
+from gaia_grpc.storage.journal_rows import commit_numbers
 
 HEADER_BYTES = 32
 FRAME_HEADER_BYTES = 24
@@ -40,59 +50,67 @@ _MARK_MAGIC = b"GAIAMARK"
 
 @dataclass(frozen=True, slots=True)
 class JournalScan:
-    """`commit_frames` are the numbers (from 1) of the frames that end a commit."""
+    """What a journal says about the frames that SQLite would drop."""
 
-    header_valid: bool
     size_bytes: int
-    commit_frames: tuple[int, ...]
-
-    def lost_commits(self, recovered_frames: int) -> bool:
-        """Whether acknowledged commits follow the last frame that SQLite recovered."""
-        if not self.header_valid:
-            return self.size_bytes > HEADER_BYTES
-        return sum(1 for frame in self.commit_frames if frame > recovered_frames) >= 2
+    has_lost_commits: bool = False
+    """Whether its frames alone prove that acknowledged commits are among them."""
+    acknowledged: int = 0
+    """The highest commit number that their rows prove to be acknowledged."""
 
 
-def _checksum(data: bytes, order: str) -> tuple[int, int]:
+def _checksum(data: bytes, order: str, start: tuple[int, ...] = (0, 0)) -> tuple[int, int]:
     """Computes the journal's own checksum (sqlite.org/fileformat2.html, section 4.2)."""
-    first = second = 0
-    words = struct.unpack(f"{order}{len(data) // 4}I", data)
-    for left, right in zip(words[::2], words[1::2], strict=True):
+    first, second = start
+    for left, right in struct.iter_unpack(f"{order}2I", data):
         first = (first + left + second) & 0xFFFFFFFF
         second = (second + right + first) & 0xFFFFFFFF
     return first, second
 
 
 def scan_journal(path: Path) -> JournalScan:
-    """Reads the journal's headers only; must run before SQLite opens (and recovers) the file."""
-    try:
-        descriptor = os.open(path, os.O_RDONLY)
-    except FileNotFoundError:
-        return JournalScan(header_valid=True, size_bytes=0, commit_frames=())
-    try:
-        size = os.fstat(descriptor).st_size
-        header = os.pread(descriptor, HEADER_BYTES, 0)
-        if len(header) < HEADER_BYTES:
-            return JournalScan(header_valid=True, size_bytes=size, commit_frames=())
+    """Must run before SQLite opens (and recovers) the file. Raises `OSError`."""
+    if not path.exists():
+        return JournalScan(0)
+    size = path.stat().st_size
+    if size <= HEADER_BYTES:
+        return JournalScan(size)
+    with path.open("rb") as file:
+        header = file.read(HEADER_BYTES)
         magic, _, page_size = struct.unpack(">3I", header[:12])
         order = ">" if magic & 1 else "<"
-        if magic not in _MAGICS or _checksum(header[:24], order) != struct.unpack(
-            ">2I", header[24:]
-        ):
-            return JournalScan(header_valid=False, size_bytes=size, commit_frames=())
-        salt_1, salt_2 = header[16:20], header[20:24]
-        commits = []
-        step = FRAME_HEADER_BYTES + page_size
-        for number in range(1, (size - HEADER_BYTES) // step + 1):
-            frame = os.pread(descriptor, FRAME_HEADER_BYTES, HEADER_BYTES + (number - 1) * step)
+        checksum = _checksum(header[:24], order)
+        if magic not in _MAGICS or checksum != struct.unpack(">2I", header[24:]):
+            return JournalScan(size, has_lost_commits=True)
+        recovered_bytes = HEADER_BYTES
+        for head, page in _frames(file, page_size):
+            checksum = _checksum(head[:8] + page, order, checksum)
+            if head[8:] != header[16:24] + struct.pack(">2I", *checksum):
+                break
+            if _ends_commit(head):
+                recovered_bytes = file.tell()
+        file.seek(recovered_bytes)
+        commits = acknowledged = 0
+        for head, page in _frames(file, page_size):
             # One matching salt is enough. Frames of an earlier journal share neither, and the
             # flipped byte may be in the other one.
-            current = frame[8:12] == salt_1 or frame[12:16] == salt_2
-            if current and frame[4:8] != b"\0\0\0\0":
-                commits.append(number)
-        return JournalScan(header_valid=True, size_bytes=size, commit_frames=tuple(commits))
-    finally:
-        os.close(descriptor)
+            if head[8:12] == header[16:20] or head[12:16] == header[20:24]:
+                commits += _ends_commit(head)
+                if commits == 2:
+                    return JournalScan(size, has_lost_commits=True)
+                acknowledged = max(acknowledged, max(commit_numbers(page), default=0) - 1)
+    return JournalScan(size, acknowledged=acknowledged)
+
+
+def _frames(file: BinaryIO, page_size: int) -> Iterator[tuple[bytes, bytes]]:
+    """Yields header and page of each complete frame, from the file's position on."""
+    size = FRAME_HEADER_BYTES + page_size
+    while len(frame := file.read(size)) == size:
+        yield frame[:FRAME_HEADER_BYTES], frame[FRAME_HEADER_BYTES:]
+
+
+def _ends_commit(head: bytes) -> bool:
+    return any(head[4:8])
 
 
 class Mark:
@@ -115,6 +133,12 @@ class Mark:
         """Overwrites the number: one small write into the page cache, without a sync."""
         head = _MARK.pack(_MARK_MAGIC, number, 0)[:-4]
         os.pwrite(self._descriptor, head + struct.pack(">I", zlib.crc32(head)), 0)
+
+    def advance(self, number: int) -> None:
+        """Makes the mark at least `number`, durably. Raises `OSError`."""
+        if number > self.read():
+            self.write(number)
+        os.fsync(self._descriptor)
 
     def close(self, *, sync: bool) -> None:
         """Closes the file; syncs it first at a clean stop, so that the mark is exact."""

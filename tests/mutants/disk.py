@@ -68,7 +68,7 @@ MUTANTS = (
         "B21",
         "damage in the journal is taken for a torn tail",
         DATABASE,
-        "            if journal.lost_commits(recovered):",
+        "            if journal.has_lost_commits:",
         "            if False:",
         (FAULTS + "test_b21_flips_in_a_compacted_log",),
     ),

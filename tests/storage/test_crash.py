@@ -123,7 +123,7 @@ needs_strace = pytest.mark.skipif(
 @needs_strace
 @pytest.mark.parametrize(
     ("call", "number"),
-    [("fsync", 1), ("fsync", 2), ("fsync", 3), ("fsync", 4)]
+    [("fsync", number) for number in range(1, 8)]
     + [
         ("fdatasync", number)
         for number in (1, 3, 4, 5, 7, 8, 9, 11, 13, 14, 16, 18, 20, 21, 26, 33, 48)

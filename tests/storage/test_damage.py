@@ -8,6 +8,9 @@ failure) only the last commit may be.
 
 from __future__ import annotations
 
+import errno
+import os
+import random
 import shutil
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -27,11 +30,14 @@ from gaia_grpc.raft.types import (
     WriteBatch,
 )
 from gaia_grpc.storage.directory import DATABASE_NAME, MARK_NAME, DataDirectory
+from gaia_grpc.storage.journal_rows import commit_numbers
+from gaia_grpc.storage.stopped import read_stopped
 from gaia_grpc.storage.wal_check import FRAME_HEADER_BYTES, HEADER_BYTES, scan_journal
 
 N1 = NodeId("n1")
 JOURNAL = f"{DATABASE_NAME}-wal"
 FRAME_BYTES = FRAME_HEADER_BYTES + 4096
+SECTOR_BYTES = 512
 FLIP = 0x41
 
 
@@ -84,11 +90,36 @@ def make_image(path: Path, *, clean: bool) -> Image:
     return Image(files, commits, opened.identity().peer_uuid)
 
 
+def evidence(path):
+    return {
+        name: (path / name).read_bytes()
+        for name in os.listdir(path)
+        if name.startswith(JOURNAL) and (path / name).stat().st_size > HEADER_BYTES
+    }
+
+
+def refusal(path):
+    """Returns the error of a start, which must come again and leave the journal as it was."""
+    before, messages = evidence(path), set()
+    for _ in range(2):
+        with pytest.raises(GaiaError) as caught:
+            DataDirectory.open(path, N1)
+        messages.add(caught.value.message)
+        assert evidence(path) == before
+    assert len(messages) == 1
+    return caught.value
+
+
 def outcome(path: Path, image: Image) -> Restored | None:
     """Returns the log of the directory, which must be true; None for a refusal in one line."""
+    before = evidence(path)
     try:
         opened = DataDirectory.open(path, N1)
     except (StorageError, StartupError) as error:
+        assert evidence(path) == before
+        if "before its end" not in error.message:  # that is found before any file changes
+            with pytest.raises(type(error)):
+                DataDirectory.open(path, N1)
         return None if "\n" not in error.message else image.commits[0]
     try:
         assert opened.identity().peer_uuid == image.peer_uuid
@@ -211,15 +242,15 @@ def test_structural_damage_is_found_at_the_start(directory: Path) -> None:
     data = bytearray(image.files[DATABASE_NAME])
     data[36:40] = (3).to_bytes(4, "big")
     image.put(directory / "copy", {DATABASE_NAME: bytes(data)})
-    with pytest.raises(StorageDamagedError, match=r"(?i)freelist"):
-        DataDirectory.open(directory / "copy", N1)
+    error = refusal(directory / "copy")
+    assert (type(error), "freelist" in error.message.lower()) == (StorageDamagedError, True)
 
 
 def test_a_lost_journal_is_noticed(directory: Path) -> None:
     image = make_image(directory / "n1", clean=False)
     image.put(directory / "copy", {JOURNAL: None})
-    with pytest.raises(StorageDamagedError, match=r"--join"):
-        DataDirectory.open(directory / "copy", N1)
+    error = refusal(directory / "copy")
+    assert (type(error), "--join" in error.message) == (StorageDamagedError, True)
 
 
 @pytest.mark.parametrize(
@@ -254,12 +285,12 @@ def test_b21_damaged_rows_say_what_and_what_to_do(
     opened.log.write([WriteBatch(4, None, (entry,))])
     opened.log._database.connection.execute(damage)
     opened.close()
-    with pytest.raises(GaiaError, match=message) as caught:
-        DataDirectory.open(directory, N1)
-    assert "\n" not in caught.value.message
+    error = refusal(directory)
+    assert message in error.message
+    assert "\n" not in error.message
     if damage != "DROP TABLE entries":
-        assert isinstance(caught.value, StorageDamagedError)
-        assert "move the data directory away" in caught.value.message
+        assert isinstance(error, StorageDamagedError)
+        assert "move the data directory away" in error.message
 
 
 @pytest.mark.parametrize("content", [b"", b"x" * 100, b"x" * 5000])
@@ -270,7 +301,7 @@ def test_foreign_journal_bytes(directory: Path, content: bytes) -> None:
     scan = scan_journal(directory / "copy" / JOURNAL)
     got = outcome(directory / "copy", image)
     assert got == (image.commits[-1] if not content else None)
-    assert scan.lost_commits(0) is bool(content)
+    assert scan.has_lost_commits is bool(content)
 
 
 def test_reading_notices_damage_after_the_start(directory: Path) -> None:
@@ -298,5 +329,118 @@ def test_damage_to_a_small_commit_before_the_last_is_found_without_the_mark(dire
     journal = bytearray((copy / JOURNAL).read_bytes())
     journal[-FRAME_BYTES - 100] ^= FLIP
     (copy / JOURNAL).write_bytes(journal)
-    with pytest.raises(StorageDamagedError, match="damaged before its end"):
-        DataDirectory.open(copy, N1)
+    assert "damaged before its end" in refusal(copy).message
+
+
+def commit_headers(journal):
+    starts = range(HEADER_BYTES, len(journal), FRAME_BYTES)
+    return [at for at in starts if any(journal[at + 4 : at + 8])]
+
+
+def flip(data, position):
+    return data[:position] + bytes([data[position] ^ FLIP]) + data[position + 1 :]
+
+
+def zero_sector(data, position):
+    start = position - position % SECTOR_BYTES
+    return (data[:start] + bytes(SECTOR_BYTES) + data[start + SECTOR_BYTES :])[: len(data)]
+
+
+DAMAGES = {
+    "header": lambda journal: {JOURNAL: flip(journal, 17), MARK_NAME: b""},
+    "first commit": lambda journal: {JOURNAL: flip(journal, 999), MARK_NAME: b""},
+    "middle": lambda journal: {JOURNAL: flip(journal, 9 * FRAME_BYTES), MARK_NAME: b""},
+    "last commit": lambda journal: {JOURNAL: flip(journal, len(journal) - 9)},
+    "cut": lambda journal: {JOURNAL: journal[:-9]},
+    "zeroed sector": lambda journal: {
+        JOURNAL: zero_sector(journal, commit_headers(journal)[-2] + 4),
+        MARK_NAME: b"",
+    },
+    "no database": lambda journal: {DATABASE_NAME: None, MARK_NAME: None},
+    "empty database": lambda journal: {DATABASE_NAME: b"", MARK_NAME: None},
+}
+
+
+@pytest.fixture(params=DAMAGES)
+def damaged(request, directory):
+    image = make_image(directory / "n1", clean=False)
+    image.put(path := directory / "copy", DAMAGES[request.param](image.files[JOURNAL]))
+    (path / "lock").touch()
+    return path
+
+
+def test_a_refused_directory_stays_refused_for_each_reader(damaged):
+    def read():
+        expected = StorageDamagedError if (damaged / DATABASE_NAME).exists() else StartupError
+        with pytest.raises(expected), read_stopped(damaged):
+            pass
+
+    read()
+    with pytest.raises((StorageDamagedError, StartupError)):
+        DataDirectory.open(damaged, NodeId("n2"))
+    assert isinstance(refusal(damaged), StorageDamagedError)
+    assert evidence(damaged)
+    read()
+
+
+def test_a_refusal_lasts_without_hard_links_and_through_a_power_failure(damaged, monkeypatch):
+    def link(*_):
+        raise OSError(errno.EPERM, "Operation not permitted")
+
+    def fsync(descriptor):
+        if os.path.samestat(os.fstat(descriptor), mark.stat()):
+            durable.append(mark.read_bytes())
+
+    mark, durable = damaged / MARK_NAME, [b""]
+    monkeypatch.setattr(os, "link", link)
+    monkeypatch.setattr(os, "fsync", fsync)
+    for _ in range(2):
+        with pytest.raises(StorageDamagedError):
+            DataDirectory.open(damaged, N1)
+        mark.write_bytes(durable[-1])
+
+
+def test_a_refusal_for_another_reason_loses_nothing(directory):
+    image = make_image(directory / "n1", clean=False)
+    image.put(copy := directory / "copy", {f"{JOURNAL}.kept": b"left by a crash"})
+    with pytest.raises(StartupError, match="belongs to peer n1"):
+        DataDirectory.open(copy, NodeId("n2"))
+    assert outcome(copy, image) == image.commits[-1]
+    assert not list(copy.glob(f"{JOURNAL}*"))
+
+
+@pytest.mark.parametrize("last_sizes", [(), (9,), (3_000, 9), (9_000, 9)])
+@pytest.mark.parametrize("size", [0, 20_000])
+def test_an_erased_commit_is_told_from_a_torn_one(directory, size, last_sizes):
+    """Any sectors of the last commit may be missing after a power failure, but of no other."""
+    opened = DataDirectory.open(directory / "n1", N1)
+    opened.log.write([WriteBatch(0, HardState(1), ())])
+    opened.log.write([WriteBatch(1, None, (Entry(1, 1, EntryKind.COMMAND, bytes(size)),))])
+    before, start = opened.log.load(), (opened.path / JOURNAL).stat().st_size
+    added = [Entry(1, 2 + at, EntryKind.COMMAND, bytes(each)) for at, each in enumerate(last_sizes)]
+    opened.log.write([WriteBatch(2, None if added else HardState(300, N1), tuple(added))])
+    files = {name: (opened.path / name).read_bytes() for name in (DATABASE_NAME, JOURNAL)}
+    image = Image(files, (before, opened.log.load()), opened.identity().peer_uuid)
+    opened.close()
+    journal, copy, draw = files[JOURNAL], directory / "copy", random.Random(size)
+    for _ in range(20):
+        torn = journal
+        for _ in range(draw.randrange(6)):
+            torn = zero_sector(torn, draw.choice([*range(start, len(journal), FRAME_BYTES // 2)]))
+        image.put(copy, {JOURNAL: journal[:start] + torn[start:]})
+        assert outcome(copy, image) in image.commits
+    erased = start - FRAME_BYTES
+    image.put(copy, {JOURNAL: journal[:erased] + zero_sector(journal, erased + 4)[erased:]})
+    assert "commit 3 was acknowledged, but 2 is the last" in refusal(copy).message
+
+
+def test_a_damaged_row_gives_no_commit_number(directory):
+    opened = DataDirectory.open(directory, N1)
+    opened.log.write([WriteBatch(1, None, (Entry(70_000, 1, EntryKind.COMMAND, b"data"),))])
+    opened.log.write([WriteBatch(2, HardState(70_000, N1), ())])
+    journal = (directory / JOURNAL).read_bytes()
+    opened.close()
+    for number, page in ((2, journal[-FRAME_BYTES - 4096 : -FRAME_BYTES]), (3, journal[-4096:])):
+        assert list(commit_numbers(page)) == [number]
+        for position in range(-40, 12):
+            assert set(commit_numbers(flip(page, position % 4096))) <= {number}

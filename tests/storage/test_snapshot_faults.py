@@ -78,6 +78,9 @@ def outcome(path: Path) -> Restored | None:
     try:
         opened = DataDirectory.open(path, N1)
     except (StorageError, StartupError) as error:
+        if "before its end" not in error.message:  # that is found before any file changes
+            with pytest.raises(type(error)):
+                DataDirectory.open(path, N1)
         return None if "\n" not in error.message else Restored(HardState(Term(99)), ())
     try:
         return opened.log.load()
@@ -279,7 +282,7 @@ def failures(calls: tuple[tuple[str, int, int], ...]) -> list[tuple[str, int]]:
 
 @pytest.mark.slow
 @pytest.mark.skipif(not strace_works(), reason="strace is not here (or may not trace)")
-@pytest.mark.parametrize(("call", "number"), failures((("fsync", 16, 1), ("fdatasync", 32, 3))))
+@pytest.mark.parametrize(("call", "number"), failures((("fsync", 19, 1), ("fdatasync", 32, 3))))
 @pytest.mark.slow
 @pytest.mark.uncounted
 def test_b23_a_failed_fsync_ends_a_process_that_snapshots(

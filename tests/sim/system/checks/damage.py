@@ -4,6 +4,7 @@ import hashlib
 import os
 import shutil
 import sqlite3
+import zlib
 from contextlib import closing, contextmanager
 from functools import partial
 
@@ -66,6 +67,21 @@ def _flip_after_power_cut(position, folder):
     flip(JOURNAL, position, folder)
 
 
+def _erase_commit_after_power_cut(number, folder):
+    """Zeroes the sector in which the last frame of a commit begins."""
+    _remove("*.mark", folder)
+    content = bytearray((folder / JOURNAL).read_bytes())
+    commits = [at for at in range(32, len(content), 24 + 4096) if any(content[at + 4 : at + 8])]
+    start = (commits[number] + 4) // 512 * 512
+    content[start : start + 512] = bytes(512)
+    (folder / JOURNAL).write_bytes(content)
+
+
+def _evidence(folder):
+    paths = (*folder.glob(SNAPSHOT), *folder.glob(JOURNAL))
+    return {path.name: zlib.crc32(path.read_bytes()) for path in paths}
+
+
 def check_damage(world, folder):
     """The folder is in use by n1. It has a snapshot, and ends with four writes of an entry."""
     draw = world.random("damage")
@@ -75,15 +91,15 @@ def check_damage(world, folder):
         *(partial(_cut, each) for each in (SNAPSHOT, JOURNAL)),
         *(partial(_remove, each) for each in (SNAPSHOT, JOURNAL, "raft.db*")),
         *(partial(_flip_after_power_cut, at) for at in (draw.randrange(8, 32), 99, 9_000)),
+        *(partial(_erase_commit_after_power_cut, number) for number in (-2, -3)),
     ]
     for number, damage in enumerate(damages[world.plan.seed % TURNS :: TURNS]):
         damage(copy := shutil.copytree(folder, world.folder / f"damaged-{number}"))
-        snapshots = list(copy.glob(SNAPSHOT))
-        with raises(
-            StorageDamagedError, f"a peer starts after {damage.func.__name__}{damage.args}"
-        ):
-            DataDirectory.open(copy, "n1")
-        same(list(copy.glob(SNAPSHOT)), snapshots)
+        evidence, what = _evidence(copy), f"{damage.func.__name__}{damage.args}"
+        for start in ("first", "second"):
+            with raises(StorageDamagedError, f"a peer's {start} start succeeds after {what}"):
+                DataDirectory.open(copy, "n1")
+        same(_evidence(copy), evidence)
         world.timeline.counts["damaged directories"] += 1
     for path, name in ((folder, "n1"), (shutil.copytree(folder, world.folder / "other"), "n2")):
         with raises(StartupError, "a peer starts on the directory of another"):
