@@ -9,6 +9,7 @@ from dataclasses import replace
 import pytest
 from nats.aio.client import Client, ServerVersion
 from nats.js import JetStreamContext
+from nats.js.errors import APIError
 from structlog.testing import capture_logs
 
 from gaia_grpc.errors import (
@@ -127,6 +128,33 @@ async def test_a_refusal_of_healthy_servers_ends_the_start_at_once(account, limi
     account.start(jetstream=limit)
     with pytest.raises(StartupError, match=f"refuses.*{cause}"):
         await account.open(start_ms=10**9)
+
+
+async def test_a_cluster_with_too_little_storage_ends_the_start_at_once(tmp_path):
+    nats = NatsServers(tmp_path, free_ports(6))
+    config = replace(ALONE, copies=3, max_size_bytes=1 << 50)
+    stream = make_stream(nats.url, "north", "", config)
+    nats.start()
+    try:
+        with pytest.raises(StartupError, match=r"refuses.*storage.*GAIA_STREAM_MAX_SIZE_BYTES"):
+            await insist(config, lambda: stream.open(create=True))
+    finally:
+        await stream.close()
+        nats.stop()
+
+
+@pytest.mark.parametrize(
+    ("reasons", "is_final"),
+    [
+        (", server tag not unique", True),
+        (", peer offline, insufficient storage", False),
+        (", insufficient storage, miscellaneous issue", False),
+        ("", False),
+    ],
+)
+def test_a_start_waits_for_servers_that_may_still_take_the_stream(reasons, is_final):
+    error = APIError(400, f"no suitable peers for placement{reasons}", err_code=10005)
+    assert connection._is_refusal(error) is is_final
 
 
 async def test_an_account_that_demands_a_size_for_each_stream_can_be_used(account):

@@ -32,6 +32,8 @@ NO_ROOM = frozenset({10002, 10023, 10047, 10077})
 """JetStream's error codes for a full account, server or stream."""
 _REFUSALS = frozenset({10003, 10027, 10039, 10052, 10054, 10113, 10120, 10122})
 """JetStream's error codes that healthy servers repeat until an operator changes something."""
+_NO_PLACEMENT = 10005
+"""JetStream's error code for too few servers that can take a stream; the text has the reasons."""
 WANTED_VERSION = (2, 15)
 _LOOK_S = 0.1
 _MAX_PAUSE_S = 1.0
@@ -129,7 +131,7 @@ class Connection:
         except (NatsError, OSError) as error:
             if isinstance(error, APIError) and error.err_code in NO_ROOM:
                 raise no_room(error.description) from error
-            if isinstance(error, APIError) and error.err_code in _REFUSALS:
+            if isinstance(error, APIError) and _is_refusal(error):
                 raise refusal(error.description) from error
             cause = error.description if isinstance(error, APIError) else str(error)
             raise UnavailableError(
@@ -250,13 +252,27 @@ def _limit_reached(server: str, cause: str) -> str:
     return f"{server} ends the connection ({cause}): raise that limit of the server or account"
 
 
+def _is_refusal(error: APIError) -> bool:
+    if error.err_code != _NO_PLACEMENT:
+        return error.err_code in _REFUSALS
+    # A server that is still starting is "offline", a "miscellaneous issue", or not mentioned.
+    reasons = error.description or ""
+    may_pass = "peer offline" in reasons or "miscellaneous" in reasons
+    return not may_pass and ("insufficient storage" in reasons or " tag" in reasons)
+
+
 def refusal(description: str | None) -> RefusedError:
     """Returns the error for a call that healthy servers don't allow."""
-    advice = (
-        "set stream.max_size_bytes (GAIA_STREAM_MAX_SIZE_BYTES) to what the account allows"
-        if "max bytes" in (description or "")
-        else "change that limit or setting of the NATS account or stream"
-    )
+    advice = "change that limit or setting of the NATS account or stream"
+    if "max bytes" in (description or ""):
+        advice = "set stream.max_size_bytes (GAIA_STREAM_MAX_SIZE_BYTES) to what the account allows"
+    elif "insufficient storage" in (description or ""):
+        advice = (
+            "lower stream.max_size_bytes (GAIA_STREAM_MAX_SIZE_BYTES), or give the servers more "
+            "storage (max_file_store)"
+        )
+    elif " tag" in (description or ""):
+        advice = "correct the tags of the NATS servers"
     return RefusedError(f"JetStream refuses ({description}): {advice}")
 
 
