@@ -147,7 +147,8 @@ class ModelGrader:
         elif error is not None and error.is_unexplained and self.provider.endpoint.reasoning:
             why += "; try it without --reasoning"
         elif why == CUT_OFF:
-            why += "; a model that thinks may need --max-tokens, or --reasoning none"
+            least = self.provider.least_reasoning
+            why += f"; a model that thinks may need --max-tokens, or --reasoning {least}"
         text = f"{self.name} at {self.provider.endpoint.base_url} can't grade: {why}"
         return ConfigError(text) if call.trouble is Trouble.REJECTED else StartupError(text)
 

@@ -37,7 +37,7 @@ class Endpoint:
     timeout_s: float = TIMEOUT_S
     max_tokens: int = MAX_OUTPUT_TOKENS
     reasoning: str = ""
-    """The `reasoning_effort` of OpenAI's API; empty leaves it to the server."""
+    """OpenAI's `reasoning_effort`, or Claude's `effort`; empty leaves it to the server."""
     api_version: str = ""
     """The query of an address at Azure."""
 
@@ -58,6 +58,8 @@ class Provider(ABC):
     package: ClassVar[str]
     """Name of the SDK, of its extra, and of the API in `--model`."""
     key_variable: ClassVar[str]
+    least_reasoning: ClassVar[str] = "none"
+    """The value of `--reasoning` to advise when thinking uses up the tokens."""
 
     def __init__(self, endpoint: Endpoint) -> None:
         """Does no I/O. Raises `ConfigError` if the SDK is not installed."""
@@ -132,17 +134,24 @@ class Anthropic(Provider):
 
     package = "anthropic"
     key_variable = "ANTHROPIC_API_KEY"
+    least_reasoning = "low"  # some models refuse to turn their thinking off
 
     def _connect(self, sdk: ModuleType, **options: object) -> Any:
         return sdk.AsyncAnthropic(**options, open_telemetry=False)  # spans can hold the prompt
 
     async def _ask(self, prompt: Prompt) -> Reply:
+        output: dict[str, object] = {"format": {"type": "json_schema", "schema": prompt.schema}}
+        fields: dict[str, object] = {"output_config": output}
+        if self.endpoint.reasoning == "none":  # not one of Claude's efforts
+            fields["thinking"] = {"type": "disabled"}
+        elif self.endpoint.reasoning:
+            output["effort"] = self.endpoint.reasoning
         message = await self._client.messages.create(
             model=self.endpoint.model,
             max_tokens=self.endpoint.max_tokens,
             system=INSTRUCTIONS,
             messages=[{"role": "user", "content": prompt.text}],
-            output_config={"format": {"type": "json_schema", "schema": prompt.schema}},
+            **fields,
         )
         text = "".join(block.text for block in message.content if block.type == "text")
         usage, tokens = message.usage, None

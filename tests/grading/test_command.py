@@ -192,7 +192,6 @@ async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
         (f"--model openai:m --base-url http://me:{KEY}@127.0.0.1:1", "no password"),
         (f"--model openai:m {LOOPBACK}?api-version=1&key={KEY}", "no query but"),
         (f"--model openai:m {LOOPBACK} --call-timeout 0s", "must be longer than 0"),
-        (f"--model anthropic:m {LOOPBACK} --price 1,5 --reasoning low", "only for openai:"),
         ("--max-tokens 9", "--max-tokens needs --model"),
         (f"--model openai:m {LOOPBACK} --key-file two-keys", "must hold the key and nothing else"),
         (f"--model anthropic:m {LOOPBACK}", "needs --price"),
@@ -230,7 +229,7 @@ def test_a_model_that_fails_the_example_does_not_start(refusal, cluster1, stand_
     for code, cause in (
         (2, f"refuses the key (HTTP 401); it comes from {api.upper()}_API_KEY or --key-file"),
         (2, "not the JSON asked for"),
-        (2, "may need --max-tokens, or --reasoning none"),
+        (2, f"may need --max-tokens, or --reasoning {'none' if api == 'openai' else 'low'}"),
         (1, "is overloaded (HTTP 529)"),
     ):
         found = refusal(*stand_in.options(api), cluster=cluster1.addresses)

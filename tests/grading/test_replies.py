@@ -111,6 +111,20 @@ async def test_the_options_for_azure_and_for_thinking_reach_the_server(stand_in)
     assert (grader.estimate.cost, grader.provider.endpoint.timeout_s) == (0.008, 120)
 
 
+@pytest.mark.parametrize(
+    ("reasoning", "effort", "thinking"),
+    [(None, None, None), ("low", "low", None), ("none", None, {"type": "disabled"})],
+)
+async def test_claude_is_told_how_much_to_think(stand_in, reasoning, effort, thinking):
+    grader = choices.model("anthropic:m", "1,5", stand_in.url, None, None, reasoning=reasoning)
+    async with aclosing(grader.provider):
+        await grader.check()
+    [call] = stand_in.calls
+    output = call.body["output_config"]
+    assert (output.get("effort"), call.body.get("thinking")) == (effort, thinking)
+    assert output["format"]["type"] == "json_schema"
+
+
 async def test_a_trial_goes_on_after_a_refused_text_and_ends_if_all_are_refused(stand_in):
     exercises = [Exercise(QUESTION, "c", "m", [Marked("Birds", False), Marked("Sun", True)])]
     stand_in.script, grader = [FAILURES["rejected"].says], stand_in.grader("anthropic")

@@ -48,8 +48,6 @@ def model(
             "Claude needs --price, the price of a million input and output tokens, such as "
             "1.00,5.00"
         )
-    if reasoning is not None and is_claude:
-        raise ConfigError("--reasoning is only for openai:")
     url, _, query = _url("--base-url", ANTHROPIC_URL if base_url is None else base_url).partition(
         "?"
     )

@@ -62,7 +62,7 @@ MaxTokens = Annotated[
 ]
 Reasoning = Annotated[
     str | None,
-    typer.Option(metavar="EFFORT", help="For openai: the reasoning effort, such as none or low."),
+    typer.Option(metavar="EFFORT", help="How much the model thinks, such as none or low."),
 ]
 Trust = Annotated[
     bool, typer.Option("--trust", help="Apply the model's marks without a teacher's confirmation.")
