@@ -1,12 +1,17 @@
 """What the command, the SDK and the doctor advise about schedules."""
 
 import asyncio
+import re
+from datetime import UTC, datetime
+from itertools import takewhile
 
 import pytest
+from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.upkeep.queue import check_queue
 from gaia_grpc.client import connect_blocking
 from gaia_grpc.client._tasks._schedules import step_warning
+from gaia_grpc.services.due_times import times_after
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 
@@ -20,10 +25,41 @@ def test_a_step_that_is_no_interval_gets_a_warning(cron, interval):
 
 
 @pytest.mark.parametrize(
-    "cron", ["*/15 */24 * * *", "*/0 * * * *", "0 8-18/5 */2 * *", "@daily", ""]
+    "cron",
+    [
+        "*/15 */24 * * *",
+        "*/0 * * * *",
+        "0 8-18/5 */2 * *",
+        "0 0 * * */2",
+        "0 0 1 * MON",
+        "0 0 */1 * MON",
+        "@daily",
+        "",
+    ],
 )
 def test_other_expressions_get_none(cron):
     assert not step_warning(cron)
+
+
+def days_in_2027(cron):
+    begin, end = (int(datetime(year, 1, 1, tzinfo=UTC).timestamp()) * 1000 for year in (2027, 2028))
+    times = times_after(task_pb2.Schedule(cron=cron), begin - 1)
+    return [datetime.fromtimestamp(due / 1000, UTC) for due in takewhile(end.__gt__, times)]
+
+
+@pytest.mark.parametrize(
+    ("cron", "dates", "weekdays"),
+    [("0 0 */2 * MON", range(1, 32, 2), [1]), ("0 0 13 * */3", [13], [3, 6, 7])],
+)
+def test_a_step_that_makes_both_day_fields_count_gets_a_warning(cron, dates, weekdays):
+    def matching(combine):
+        days = days_in_2027("@daily")
+        return [day for day in days if combine((day.day in dates, day.isoweekday() in weekdays))]
+
+    advised = re.search("must match both .* write `(.+)` and `(.+)`", step_warning(cron))
+    either = f"0 0 {advised[1]} * {advised[2]}"
+    assert days_in_2027(cron) == matching(all)
+    assert (days_in_2027(either), step_warning(either)) == (matching(any), "")
 
 
 def test_the_command_and_the_sdk_warn_and_create_the_schedule(gaia, cluster3, caplog):

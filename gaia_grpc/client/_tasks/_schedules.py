@@ -26,7 +26,7 @@ _STEP_FIELDS = (
 
 
 def step_warning(cron: str) -> str:
-    """Returns a warning if a step such as `*/90` is not the interval that it looks like."""
+    """Returns a warning if a step such as `*/90` does not mean what it seems to."""
     for word, (unit, unit_s, period, length) in zip(cron.split(), _STEP_FIELDS, strict=False):
         found = re.fullmatch(r"(?:\*|[0-9]+|0-59|0-23|1-31)/0*([1-9][0-9]{0,8})", word)
         step = int(found[1]) if found else 1
@@ -38,7 +38,22 @@ def step_warning(cron: str) -> str:
                 f"each {period}; for that interval use `--every {step}{unit[0]}`, or "
                 f"`every={step * unit_s}` in the SDK"
             )
-    return ""
+    return _day_warning(cron)
+
+
+def _day_warning(cron: str) -> str:
+    """Either day field may match, unless one of them begins with a star, as in Debian's cron."""
+    words = cron.split()
+    if len(words) != 5 or {words[2], words[4]} & {"*", "*/1"}:
+        return ""
+    day, weekday = words[2], words[4]
+    if not (day.startswith("*") or weekday.startswith("*")):
+        return ""
+    either = f"`{day.replace('*', '1-31')}` and `{weekday.replace('*', '0-6')}`"
+    return (
+        f"a day must match both `{day}` and `{weekday}`, because a day field begins with `*`; "
+        f"if either may match, write {either}"
+    )
 
 
 def missed_runs_of(word: str) -> task_pb2.MissedRuns.ValueType:
