@@ -324,7 +324,7 @@ metadata:
   name: gaia-backup
   labels: {app: gaia-backup}
 spec:
-  schedule: "30 2 * * *"
+  schedule: "30 4 * * *"
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:

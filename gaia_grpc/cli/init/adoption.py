@@ -32,6 +32,8 @@ RELEASED_UNITS: Final = {
     "1b04d1477075798f4846efa9542128a2d9f0976c02913d83b25341ffe9e05ed9",
     "40b2839859866b0beeb54edc4c6dbc47054ba92f21550b6ba353047384613580",
     "ef977a4a15919d33ee2194122bfccdc8ebab2ed75197f46aab4afd71023e0297",
+    # 0.9.0
+    "f2a39f6bd28abf79b1c4e6193d666c12ef050bad39843ea504b3142a65d464cb",
 }
 """The hashes of the units in deploy/systemd."""
 RELEASED_COMMENTS: Final = (

@@ -46,6 +46,7 @@ def test_the_first_machine_gets_todays_files_and_no_key(machines):
     assert (options["bootstrap"], "has your edits" in said, "recovery key" in said) == (False,) * 3
     units = machine.root / "etc/systemd/system"
     assert "--also" in (units / "gaia-backup.service").read_text()
+    assert "04:30" in (units / "gaia-backup.timer").read_text()
     assert "$WEB_OPTIONS" in (units / "gaia-web.service").read_text()
     assert "backup.json" in (machine.root / "etc/gaia/backup.env").read_text()
 
