@@ -67,13 +67,12 @@ def _flip_after_power_cut(position, folder):
     flip(JOURNAL, position, folder)
 
 
-def _erase_commit_after_power_cut(number, folder):
-    """Zeroes the sector in which the last frame of a commit begins."""
+def _erase_commit_after_power_cut(size, folder):
+    """Zeroes the start of the last frame of the last but one commit."""
     _remove("*.mark", folder)
     content = bytearray((folder / JOURNAL).read_bytes())
     commits = [at for at in range(32, len(content), 24 + 4096) if any(content[at + 4 : at + 8])]
-    start = (commits[number] + 4) // 512 * 512
-    content[start : start + 512] = bytes(512)
+    content[commits[-2] : commits[-2] + size] = bytes(size)
     (folder / JOURNAL).write_bytes(content)
 
 
@@ -91,7 +90,7 @@ def check_damage(world, folder):
         *(partial(_cut, each) for each in (SNAPSHOT, JOURNAL)),
         *(partial(_remove, each) for each in (SNAPSHOT, JOURNAL, "raft.db*")),
         *(partial(_flip_after_power_cut, at) for at in (draw.randrange(8, 32), 99, 9_000)),
-        *(partial(_erase_commit_after_power_cut, number) for number in (-2, -3)),
+        *(partial(_erase_commit_after_power_cut, size) for size in (24, 512)),
     ]
     for number, damage in enumerate(damages[world.plan.seed % TURNS :: TURNS]):
         damage(copy := shutil.copytree(folder, world.folder / f"damaged-{number}"))
