@@ -15,6 +15,7 @@ from gaia_grpc.node import handover
 from gaia_grpc.node.members import reconfiguration
 from gaia_grpc.node.snapshots.transfer import OutgoingFile
 from gaia_grpc.services.cluster_control import furthest_voter
+from gaia_grpc.services.monitoring.families import _of_status
 from gaia_grpc.storage.files import SystemFile, SystemFiles
 from tests.node.test_real_time import HOUR, SetClock, hours_skipped, shift
 from tests.node.test_snapshots import has_compacted, is_not_heard
@@ -66,6 +67,10 @@ def not_storing(driver):
     return [each.node_id for each in driver.status().members if each.stores_nothing]
 
 
+def gauges(status, name):
+    return [at.value for each in _of_status(status) for at in each.samples if at.name == name]
+
+
 async def write(driver):
     return await driver.propose(enqueue(0), timeout_s=PATIENCE_S)
 
@@ -89,6 +94,9 @@ async def test_a_follower_whose_disk_hangs_is_reported(cluster):
         assert cluster.drivers[failed].status().stalled_write_ms > STALL_MS
         await until(lambda: all(each.reachable for each in leader.status().members))
         status = leader.status()
+        assert gauges(status, "gaia_raft_member_storing").count(0) == 1
+        [stalled_s] = gauges(cluster.drivers[failed].status(), "gaia_log_write_stalled_seconds")
+        assert stalled_s > STALL_MS / 1000
         level = replace(status, members=[replace(at, match_index=1) for at in status.members])
         assert handover.furthest_reachable(level) == furthest_voter(level) == healthy
     await until(lambda: not_storing(leader) == [])
@@ -130,6 +138,18 @@ async def test_a_write_during_an_outage_gets_the_time_of_its_end(cluster):
         shift(cluster, HOUR)
         writing = asyncio.create_task(hours_skipped(leader, cluster.clocks["n1"]))
         assert await read_setting(leader, "task.max_retries") == "3"
+    assert await writing == 1
+
+
+async def test_a_write_follows_a_skip_that_is_too_slow_to_wait_for(cluster):
+    """On very slow disks log time needs the next skip as soon as one is applied."""
+    leader, *_ = await roles(cluster)
+    engine = engine_of(leader)
+    async with hanging(cluster, *cluster.names):
+        shift(cluster, HOUR)
+        index = engine.core.last_index
+        writing = asyncio.create_task(hours_skipped(leader, cluster.clocks["n1"]))
+        await until(lambda: engine.core.last_index >= index + 2)
     assert await writing == 1
 
 

@@ -7,7 +7,7 @@ from gaia_grpc import errors
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.storage.sqlite_log import SqliteLog
 from tests.chaos.queue_controls import retried
-from tests.sim.system.drills.running import only_in_turn, peer_drill, recovered
+from tests.sim.system.drills.running import TURNS, only_in_turn, peer_drill, recovered
 from tests.sim.system.faults.links import held, refusing, request_ends
 from tests.sim.system.faults.machines import faulty_disks
 from tests.sim.system.faults.operations import add_empty_peer, change_members
@@ -98,7 +98,7 @@ async def removal_beside_a_fault(user):
     world, leader = user.world, user.leader
     followers = user.others(leader)
     failed, healthy = followers[: len(followers) // 2], followers[-1]
-    kind = user.draw.choice(("hangs", "is_full", "cut"))
+    kind = ("is_full", "hangs", "cut")[world.plan.seed // TURNS % 3]
     remove = partial(user.at, user.draw.choice((leader, healthy)), "RemovePeer", 10)
     with (
         refusing(world, leader, failed, PEER_PORT) if kind == "cut" else faulty_disks(failed, kind)
