@@ -4,6 +4,7 @@ import asyncio
 from functools import partial
 
 from gaia_grpc import errors
+from gaia_grpc.config import StorageConfig
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.storage.sqlite_log import SqliteLog
 from tests.chaos.queue_controls import retried
@@ -103,11 +104,13 @@ async def removal_beside_a_fault(user):
     with (
         refusing(world, leader, failed, PEER_PORT) if kind == "cut" else faulty_disks(failed, kind)
     ):
-        error = await refused(errors.FailedPreconditionError, remove(node_id=healthy.name))
-        assert all(each.name in error.message for each in failed), error.message
-        await user.at(leader, "AcquireLock", 5, name=user.name, holder="a")
+        removing = remove(node_id=healthy.name)
+        await asyncio.sleep(StorageConfig().disk_stall_ms / 1000 + 0.3)
         not_storing = [each.node_id for each in leader.status().members if each.stores_nothing]
+        error = await refused(errors.FailedPreconditionError, removing)
+        assert all(each.name in error.message for each in failed), error.message
         same(sorted(not_storing), [each.name for each in failed])
+        await user.at(leader, "AcquireLock", 5, name=user.name, holder="a")
         await remove(node_id=failed[0].name)
     await add_empty_peer(world, user.draw, [leader, healthy], failed[0])
 
