@@ -1,5 +1,7 @@
 """The list of the board with many names, and with requests that follow a teacher's action."""
 
+import time
+
 import pytest
 
 pytest.importorskip("playwright.async_api")
@@ -132,6 +134,7 @@ async def test_the_list_follows_the_severity_of_an_alert(site):
 async def test_a_students_page_shows_the_statistics_of_her_app(site):
     await put_class(site, "read", "rita")
     async with site.client.metrics.reading(student_id="rita", classroom_id="read") as app:
+        app.record("reading_speed", 150, round(time.time() * 1000) - 5_000)
         app.reading_speed(137)
         app.comprehension_score(12.5)
     async with board(site, "read") as kim:

@@ -16,6 +16,7 @@ from gaia_grpc.state.answers.record import Answer, Question
 from gaia_grpc.state.answers.scores import Scores
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base.commands import (
+    ENDED_LEAD_LEVEL,
     HOME_LEVEL,
     LEADING_LEVEL,
     MARKED_AGAIN_LEVEL,
@@ -30,8 +31,6 @@ from gaia_grpc.state.joining.home import was_just_led
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 
 MAX_CLOSED_SETS: Final = 20
-ENDED_LEAD_LEVEL: Final = 29
-"""A pause or pace that outlasts its lesson ends for all devices, not only those at home."""
 
 
 class StudentWork:

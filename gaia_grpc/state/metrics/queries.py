@@ -9,10 +9,12 @@ from gaia.command.v1 import query_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.base import page_tokens
+from gaia_grpc.state.base.commands import LAST_VALUE_LEVEL
 from gaia_grpc.state.base.context import Context, QueryHandler
 from gaia_grpc.state.base.refusal import NOT_FOUND, OUT_OF_RANGE, invalid, refused
 from gaia_grpc.state.metrics.answer_steps import read_answers
 from gaia_grpc.state.windows.aggregates import encode_summaries
+from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline, Timelines
 
@@ -106,6 +108,8 @@ class WindowQueries:
                 if body.with_answers:
                     start_ms = aggregate.window_start_ms
                     read_answers(timeline.windows[key], start_ms, end_ms, aggregate.answers)
+                    if self._context.feature_level >= LAST_VALUE_LEVEL:
+                        _add_last_values(aggregate, timeline.windows[key])
                 room -= len(aggregate.metrics)
         return found
 
@@ -134,6 +138,14 @@ class WindowQueries:
         if window.encoded is None or window.encoded[0] is not summaries:
             window.encoded = (summaries, encode_summaries(summaries, window_ms))
         aggregate.MergeFromString(window.encoded[1])
+
+
+def _add_last_values(aggregate: metrics_pb2.Aggregate, window: StudentWindow) -> None:
+    for each in aggregate.metrics:
+        if each.count:
+            series = window.series[each.metric_type]
+            _, end = series.range(aggregate.window_start_ms, aggregate.window_end_ms)
+            each.last = series.values[end - 1] / MICRO
 
 
 def _clock_ms(timeline: Timeline, now_ms: int) -> int:

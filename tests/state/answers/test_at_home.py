@@ -3,8 +3,7 @@
 import pytest
 
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.base.commands import FORGOTTEN_LEAD_LEVEL, HOME_LEVEL
-from gaia_grpc.state.joining.work import ENDED_LEAD_LEVEL
+from gaia_grpc.state.base.commands import ENDED_LEAD_LEVEL, FORGOTTEN_LEAD_LEVEL, HOME_LEVEL
 from tests.state.access.school import digest
 from tests.state.answers.sets import CLOSED, FREE, OwnClass
 from tests.state.answers.test_homework import DAY_MS, HOUR_MS, MINUTE_MS, key_of, links_of

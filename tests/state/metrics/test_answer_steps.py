@@ -36,3 +36,15 @@ def test_a_window_within_a_step_has_one_step_more() -> None:
     lesson.publish([("correct", 1, lesson.now_ms)])
     (window,) = lesson.windows(with_answers=True)
     assert list(window.answers.right) == [0] * 10 + [1]
+
+
+def test_a_board_gets_the_value_with_the_latest_time() -> None:
+    lesson = Lesson()
+    now_ms = lesson.now_ms
+    lesson.publish([("score", 90, now_ms - 9), ("score", 0, now_ms)])
+    lesson.publish([("score", 40, now_ms - 5)])
+    [score] = lesson.windows(with_answers=True)[0].metrics
+    assert (score.HasField("last"), score.last) == (True, 0)
+    lesson.advance(1)
+    lesson.publish([("score", 12.5, lesson.now_ms)])
+    assert lesson.windows(with_answers=True)[0].metrics[0].last == 12.5

@@ -519,6 +519,7 @@ class MetricAggregate(_message.Message):
     OMITTED_COUNT_FIELD_NUMBER: _builtins.int
     COMPLETENESS_FIELD_NUMBER: _builtins.int
     UNRANKED_COUNT_FIELD_NUMBER: _builtins.int
+    LAST_FIELD_NUMBER: _builtins.int
     metric_type: _builtins.str
     """Type of the measurements."""
     count: _builtins.int
@@ -555,6 +556,10 @@ class MetricAggregate(_message.Message):
     """Measurements of a past window that p50, p95 and p99 do not cover, because they arrived when
     only sums were kept. All other figures cover them. 0 in a rolling window.
     """
+    last: _builtins.float
+    """Value of the latest measurement; only set if the request has with_answers, from feature level
+    29 on.
+    """
     def __init__(
         self,
         *,
@@ -574,12 +579,15 @@ class MetricAggregate(_message.Message):
         omitted_count: _builtins.int = ...,
         completeness: _builtins.float = ...,
         unranked_count: _builtins.int = ...,
+        last: _builtins.float | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_last", b"_last", "last", b"last"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["completeness", b"completeness", "count", b"count", "first_time_ms", b"first_time_ms", "last_time_ms", b"last_time_ms", "max", b"max", "mean", b"mean", "metric_type", b"metric_type", "min", b"min", "omitted_count", b"omitted_count", "p50", b"p50", "p95", b"p95", "p99", b"p99", "rate_per_second", b"rate_per_second", "stddev", b"stddev", "sum", b"sum", "unranked_count", b"unranked_count"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_last", b"_last", "completeness", b"completeness", "count", b"count", "first_time_ms", b"first_time_ms", "last", b"last", "last_time_ms", b"last_time_ms", "max", b"max", "mean", b"mean", "metric_type", b"metric_type", "min", b"min", "omitted_count", b"omitted_count", "p50", b"p50", "p95", b"p95", "p99", b"p99", "rate_per_second", b"rate_per_second", "stddev", b"stddev", "sum", b"sum", "unranked_count", b"unranked_count"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__last: _TypeAlias = _typing.Literal["last"]  # noqa: Y015
+    _WhichOneofArgType__last: _TypeAlias = _typing.Literal["_last", b"_last"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__last) -> _WhichOneofReturnType__last | None: ...
 
 Global___MetricAggregate: _TypeAlias = MetricAggregate  # noqa: Y015
 
