@@ -11,7 +11,13 @@ from gaia_grpc.what_if import alerts_of, differences
 from tests.state.metrics.lessons import ROOM, Lesson
 
 NO_MODEL = [("detector.min_decisions", "1000")]
-SETTINGS = [("alert.repeated_errors", "3"), ("alert.excessive_errors", "5"), *NO_MODEL]
+SETTINGS = [
+    ("alert.repeated_errors", "3"),
+    ("alert.excessive_errors", "5"),
+    ("alert.failing_errors", "4"),
+    *NO_MODEL,
+]
+NO_FAILING = ("alert.failing_errors", "1000")
 
 
 def rows(lesson: Lesson, **fields: int) -> list[metrics_pb2.DetectorInputs]:
@@ -71,9 +77,8 @@ def test_the_same_settings_give_the_same_alerts() -> None:
 
 def test_other_settings_add_take_away_and_change_the_severity() -> None:
     found = rows(taught())
-    _, after, differ = differences(
-        found, SETTINGS, [("alert.repeated_errors", "5"), ("alert.excessive_errors", "9")]
-    )
+    patient = [("alert.repeated_errors", "5"), ("alert.excessive_errors", "9"), NO_FAILING]
+    _, after, differ = differences(found, SETTINGS, patient)
     assert after == 1
     told = {(each.before or each.after).student_id: each for each in differ}  # type: ignore[union-attr]  # one is there
     assert {student: each.what for student, each in told.items()} == {
@@ -85,7 +90,12 @@ def test_other_settings_add_take_away_and_change_the_severity() -> None:
     assert (ana.before.severity, ana.after.severity) == (
         alert_pb2.SEVERITY_HIGH, alert_pb2.SEVERITY_MEDIUM,
     )  # fmt: skip
-    strict = [("alert.repeated_errors", "9"), ("alert.excessive_errors", "10"), *NO_MODEL]
+    strict = [
+        ("alert.repeated_errors", "9"),
+        ("alert.excessive_errors", "10"),
+        NO_FAILING,
+        *NO_MODEL,
+    ]
     _, _, added = differences(found, strict, SETTINGS)
     assert {each.what for each in added} == {"added"}
 

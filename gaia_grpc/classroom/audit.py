@@ -252,10 +252,7 @@ def audit_alerts(
         (alert.student_id, alert.app_name) for alert in alerts if alert.pattern != MODEL_PATTERN
     )
     estimated = len(alerts) - len(alerted)
-    high = sum(
-        alert.pattern == "excessive_errors" and alert.severity >= alert_pb2.SEVERITY_HIGH
-        for alert in alerts
-    )
+    high = sum(all(_got_high(each, alert.alert_id) for each in teachers) for alert in alerts)
     rows = [
         Row(
             "frustration events injected = alerts raised",
@@ -283,6 +280,16 @@ def audit_alerts(
         )
     )
     return rows
+
+
+def _got_high(teacher: Teacher, alert_id: str) -> bool:
+    """Reads the events, because an alert falls again when its errors leave the window."""
+    return any(
+        event.alert.alert_id == alert_id
+        and event.alert.pattern == "excessive_errors"
+        and event.alert.severity >= alert_pb2.SEVERITY_HIGH
+        for _, event in teacher.events
+    )
 
 
 def _audit_teacher(alerts: Sequence[alert_pb2.Alert], teacher: Teacher) -> Row:

@@ -1,8 +1,9 @@
 """Plans all measurements of a simulated class from a seed, and the totals that must result.
 
 Every student works 100 s at a time in each of three apps and makes 40 measurements a minute. So 30
-students make 20 a second, and 6,000 in 5 minutes. A few students get a burst of errors in one app.
-All others make at most two errors in any 60 s, so that only a burst may raise a pattern's alert.
+students make 20 a second, and 6,000 in 5 minutes. A few students get a burst of errors in one app,
+and give no right answer from then on. All others make at most two errors in any 60 s, so that only
+a burst may raise a pattern's alert.
 """
 
 from __future__ import annotations
@@ -35,6 +36,9 @@ _ORDINARY: dict[str, tuple[tuple[str, float, float], ...]] = {
         ("idle", 1.0, 9.0),
     ),
 }
+_RIGHT_ANSWERS = ("accuracy", "correct")
+_SLOW_RESPONSE = ("response_time", 4_000.0, 9_000.0)
+"""Takes the place of a right answer of a student who is stuck."""
 
 Key = tuple[str, str, str]
 """(student_id, app_name, metric_type)."""
@@ -200,6 +204,10 @@ def _plan_student(
             next_error_ms = at_ms + error_gap_ms + rng.randrange(ERROR_GAP_MS)
             continue
         metric_type, least, most = rng.choice(_ORDINARY[app_name])
+        if metric_type in _RIGHT_ANSWERS and any(
+            burst.app_name == app_name and at_ms >= burst.times_ms[0] for burst in bursts
+        ):
+            metric_type, least, most = _SLOW_RESPONSE
         value = round(rng.uniform(least, most), 3)
         ordinary.append(Measurement(at_ms, name, app_name, metric_type, value))
     return ordinary + injected

@@ -56,7 +56,7 @@ PAST_TROUBLE: Mapping[str, tuple[float, Answers, Mood]] = {
         [(150.0, "hint"), (100.0, "hint"), *((50.0 - 9 * step, "error") for step in range(5))],
         HINTS,
     ),
-    "Tariq": (70.0, [(45.0, "error"), (31.0, "error"), (12.0, "error")], AT_WORK),
+    "Tariq": (280.0, [(ago_s, "error") for ago_s in (130.0, 45.0, 31.0, 12.0)], AT_WORK),
     "Lena": (75.0, [(60.0, "help")], ASKS),
     "Elif": (185.0, [], SILENT),
     "Paul": (320.0, [], SILENT),

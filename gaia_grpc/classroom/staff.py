@@ -206,7 +206,7 @@ class Teacher:
             return
         async for event in self.listener:
             self.events.append((time.perf_counter(), event))
-            if progress is not None:
+            if progress is not None and event.change != alert_pb2.ALERT_CHANGE_UPDATED:
                 progress.tell(describe(event))
 
     async def wait_through(self, sequence: int, timeout_s: float) -> bool:
@@ -220,11 +220,18 @@ class Teacher:
         return False
 
 
+_CHANGE_WORDS = {
+    "severity_raised": "worsened",
+    "severity_lowered": "eased",
+    "pushed": "sent to a teacher",
+}
+
+
 def describe(event: alert_pb2.AlertEvent) -> str:
     """Returns one line about the event, for people."""
     alert = event.alert
     change = alert_pb2.AlertChange.Name(event.change).removeprefix("ALERT_CHANGE_").lower()
-    change = {"severity_raised": "worsened", "pushed": "sent to a teacher"}.get(change, change)
+    change = _CHANGE_WORDS.get(change, change)
     severity = alert_pb2.Severity.Name(alert.severity).removeprefix("SEVERITY_").lower()
     return (
         f"alert {change.replace('_', ' ')}: {alert.student_id} in {alert.app_name}, "

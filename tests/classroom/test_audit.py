@@ -263,7 +263,9 @@ def raise_for_another(alerts: list[alert_pb2.Alert], teachers: list[Teacher]) ->
 
 
 def stay_low(alerts: list[alert_pb2.Alert], teachers: list[Teacher]) -> None:
-    alerts[1].severity = alert_pb2.SEVERITY_MEDIUM
+    for _, event in teachers[1].events:
+        if event.alert.alert_id == alerts[1].alert_id:
+            event.alert.severity = alert_pb2.SEVERITY_MEDIUM
 
 
 def miss_an_event(alerts: list[alert_pb2.Alert], teachers: list[Teacher]) -> None:

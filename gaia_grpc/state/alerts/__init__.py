@@ -2,6 +2,7 @@
 
     table.py             the commands of teachers; the entry for metrics and time
     episodes.py          decides which alerts students have, and how severe each is
+    listing.py           decides who is listed, by right and wrong answers together
     episode_alerts.py    opens, changes, moves and ends these alerts
     model.py             asks the detector's model, and keeps its severity for each student
     app_rates.py         how often the students of each app struggle, for the model
@@ -21,6 +22,7 @@
 
 `metrics/table.py` gives each changed window to `table.py`, and `episodes.py` checks it for
 patterns. `detector/` proposes a severity for the patterns and one for the model. `episodes.py`
-takes the higher one, and adds a level if two groups of patterns hold at once. `notification.py`
+takes the higher one, and adds a level if two groups of patterns hold at once. `listing.py`
+keeps a failing student at MEDIUM or above, and a fluent one at LOW. `notification.py`
 then decides on a push, and `store.py` writes the alert and its event.
 """

@@ -36,14 +36,13 @@ from gaia_grpc.state.detector.patterns import (
     MIXED_STRUGGLE,
     STRUGGLE_GROUP,
 )
-from gaia_grpc.state.detector.severity import beside_usual
+from gaia_grpc.state.detector.severity import LOW, beside_usual
 from gaia_grpc.state.detector.text import MEDIUM_PUSH_CONFIDENCE, is_pushed
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline
 
 TIMER: Final = "alert"
 MEDIUM: Final = int(alert_pb2.SEVERITY_MEDIUM)
-CRITICAL: Final = int(alert_pb2.SEVERITY_CRITICAL)
 MAY_PUSH: Final = (alert_pb2.ALERT_CHANGE_OPENED, alert_pb2.ALERT_CHANGE_SEVERITY_RAISED)
 ALL_GROUPS: Final = (*GROUPS, STRUGGLE_GROUP)
 OF_ONE_CLASSROOM: Final = (
@@ -51,6 +50,11 @@ OF_ONE_CLASSROOM: Final = (
     "pushed", "pushed_at_ms", "teacher_id",
 )  # fmt: skip
 """Fields that an alert loses with its classroom: they say what its teachers did."""
+
+MIN_PUSH_CONFIDENCE: Final = 0.20
+"""With a lower risk, even a HIGH alert is only listed, once the app's base rate is known."""
+PUSH_GAP_MS: Final = 60_000
+"""A severity often rises within seconds of a push, which is no news to the teacher."""
 
 VOID_NOTE: Final = "a mark was corrected"
 
@@ -107,11 +111,17 @@ class EpisodeAlerts:
         standing.sort(key=lambda each: (-records[each.number].severity, each.number))
         return standing[0] if standing else None
 
+    def severity(self, episode: Episode) -> int:
+        """The severity of an open episode's alert."""
+        return self._store.records[episode.number].severity
+
     def pattern_severity(self, episode: Episode) -> int:
         """The severity by patterns alone; 0 for an episode of the model."""
         if episode.key[3] == STRUGGLE_GROUP:
             return 0
-        return min(episode.severity + episode.mixed, CRITICAL)
+        timeline_id, student_id, app_name, _ = episode.key
+        ceiling = self._model.ceiling(timeline_id, (student_id, app_name))
+        return min(episode.severity + episode.mixed, ceiling)
 
     def _is_held_by_model(self, episode: Episode) -> bool:
         """Whether the model keeps a pattern's alert open."""
@@ -182,20 +192,43 @@ class EpisodeAlerts:
             episode.peak = alert.severity
         if episode.key[3] == STRUGGLE_GROUP and alert.severity > episode.severity:
             episode.severity = alert.severity
-        model_says = self._model.severity(episode.key[0], (episode.key[1], episode.key[2]))
-        confidence = beside_usual(alert.confidence, alert.base_rate)
-        notify = change in MAY_PUSH and (
-            model_says >= MEDIUM
-            or (
-                is_pushed(alert.severity, confidence)
-                and (
-                    confidence >= MEDIUM_PUSH_CONFIDENCE
-                    or episode.key[3] == HELP_GROUP
-                    or self._model.take_push(episode.key, alert.severity)
-                )
-            )
-        )
+        if change == alert_pb2.ALERT_CHANGE_SEVERITY_LOWERED:
+            self._notifier.lower(record, alert, self._peak_above(episode, alert))
+            return
+        notify = change in MAY_PUSH and self._takes_push(episode, alert)
         self._notifier.emit(record, alert, change, notify=notify)
+
+    def _takes_push(self, episode: Episode, alert: alert_pb2.Alert) -> bool:
+        """Returns whether a new or more severe alert is pushed, and remembers it if so."""
+        timeline_id, student_id, app_name, group = episode.key
+        confidence = beside_usual(alert.confidence, alert.base_rate)
+        is_due = is_pushed(alert.severity, confidence)
+        if group in ALL_GROUPS and self._model.weighs(timeline_id, app_name):
+            # In some apps, most students recover from a run of errors by themselves.
+            if confidence < MIN_PUSH_CONFIDENCE and self._model.is_calibrated(
+                timeline_id, app_name
+            ):
+                return False
+            return is_due and self._model.take_push(episode.key, alert.severity, PUSH_GAP_MS)
+        if self._model.severity(timeline_id, (student_id, app_name)) >= MEDIUM:
+            return True
+        return is_due and (
+            confidence >= MEDIUM_PUSH_CONFIDENCE
+            or group == HELP_GROUP
+            or self._model.take_push(episode.key, alert.severity)
+        )
+
+    def push_if_due(self, episode: Episode) -> None:
+        """Pushes an open alert that was never pushed, if it would be pushed as a new one."""
+        record = self._store.records[episode.number]
+        if record.state == alert_pb2.ALERT_STATE_OPEN and not record.push_wait:
+            alert = record.message()
+            if not alert.pushed and self._takes_push(episode, alert):
+                self._notifier.push(record, alert)
+
+    def _peak_above(self, episode: Episode, alert: alert_pb2.Alert) -> int:
+        """Returns a higher severity whose subscribers must learn that the alert fell or ended."""
+        return episode.peak if self._model.rule.is_on and episode.peak > alert.severity else 0
 
     def _close(self, episode: Episode, at_ms: int, teacher_id: str = "", note: str = "") -> None:
         self.episodes.frozen.changing(episode.number)
@@ -206,7 +239,13 @@ class EpisodeAlerts:
         alert.resolved_at_ms = at_ms
         alert.resolved_by = teacher_id
         alert.resolution_note = note
-        self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_RESOLVED)
+        peak = self._peak_above(episode, alert)
+        self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_RESOLVED, peak=peak)
+
+    def lower_pattern(self, episode: Episode) -> None:
+        """Makes the pattern of an open episode LOW; the alert itself is not changed."""
+        self.episodes.frozen.changing(episode.number)
+        episode.severity, episode.mixed = LOW, False
 
     def hold(self, episode: Episode, until_ms: int) -> None:
         """Sets until when the pattern of an open episode holds; that may be sooner than before."""
@@ -259,14 +298,22 @@ class EpisodeAlerts:
             self._begin(moved, alert)
 
     def resolve(self, record: AlertRecord, teacher_id: str, note: str) -> None:
-        """Ends an episode for a teacher."""
+        """Ends an episode for a teacher. The answers so far don't list the student again."""
         episode = self.episodes.by_number(record.number)
-        self.end(episode, self._store.clock_ms(episode.key[0]), teacher_id, note)
+        timeline_id, student_id, app_name, group = episode.key
+        self.end(episode, self._store.clock_ms(timeline_id), teacher_id, note)
+        if self._model.rule.is_on and group in ALL_GROUPS:
+            episode.dismissed = True
+            self._model.drop_floor(timeline_id, (student_id, app_name))
+
+    def end_dismissal(self, episode: Episode) -> None:
+        """Notes that new trouble has come since a teacher closed an episode."""
+        self.episodes.frozen.changing(episode.number)
+        episode.dismissed = False
 
     # --- time
 
     def _due(self, timeline_id: str, key: int | str, now_ms: int) -> None:
-        del timeline_id
         episode = self.episodes.by_number(int(key))
         if not episode.is_open:
             if self._forget_ms(episode) <= now_ms:
@@ -275,7 +322,13 @@ class EpisodeAlerts:
         elif not self._is_held_by_model(episode):
             exit_ms = self._exit_ms(episode)
             if exit_ms <= now_ms:
+                if self._model.weighs(timeline_id, episode.key[2]):
+                    # It may have listed a failing student for minutes after its pattern ended.
+                    exit_ms = max(exit_ms, episode.due_ms)
                 self._close(episode, exit_ms)
+        elif self._exit_ms(episode) <= now_ms and self._model.weighs(timeline_id, episode.key[2]):
+            # Its pattern is over, so the answers alone decide its severity from now on.
+            self.lower_pattern(episode)
         self._schedule_next(episode)
 
     def _schedule_next(self, episode: Episode) -> None:

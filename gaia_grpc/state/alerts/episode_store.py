@@ -1,8 +1,8 @@
 """Episodes: one student in trouble in one app, from the first finding to the end of the quiet time.
 
-An episode opens with a finding, only gets more severe while it lasts, and ends when its pattern has
-not held for `alert.exit_after`. It is checked at multiples of 5 s of its timeline's clock, in the
-order (time, number). After its end no new one opens for `alert.cooldown`, except a more severe one.
+An episode opens with a finding, and ends when its pattern has not held for `alert.exit_after`. It
+is checked at multiples of 5 s of its timeline's clock, in the order (time, number). After its end
+no new one opens for `alert.cooldown`, unless it is more severe or the student is failing.
 
 This file only stores them; episodes.py decides what happens.
 """
@@ -42,6 +42,8 @@ class Episode:
     """Whether its alert became mixed_struggle, one severity above the pattern's own."""
     peak: int = 0
     """The highest severity that its alert had; 0 if it ended before this was stored."""
+    dismissed: bool = False
+    """Whether a teacher closed it, and no new trouble has come since (listing.py)."""
 
     @property
     def is_open(self) -> bool:
@@ -141,6 +143,7 @@ class Episodes:
             due_ms=stored.due_ms,
             mixed=stored.mixed,
             peak=stored.peak,
+            dismissed=stored.dismissed,
         )
         if episode.key in self._by_key or episode.number in self._by_number:
             raise ValueError(f"the episode {episode.number} is there twice")
@@ -164,4 +167,5 @@ def encode_episode(number: int, episode: Episode) -> bytes:
         due_ms=episode.due_ms,
         mixed=episode.mixed,
         peak=episode.peak,
+        dismissed=episode.dismissed,
     ).SerializeToString(deterministic=True)

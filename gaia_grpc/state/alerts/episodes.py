@@ -9,21 +9,31 @@ open, that alert takes the higher of both severities. Otherwise the model opens 
 in the group `struggle`. For `alert.cooldown` after an episode of the same student and app, the
 model opens none, except a more severe one. A pattern's alert does not end while the model rates it
 MEDIUM or above. Below feature level 3 only the group of errors exists.
+
+From level 29 on, listing.py weighs all of this against the student's right answers.
 """
 
 from __future__ import annotations
 
+from typing import Final
+
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.alerts.episode_alerts import ALL_GROUPS, CRITICAL, MEDIUM, EpisodeAlerts
+from gaia_grpc.state.alerts.episode_alerts import ALL_GROUPS, MEDIUM, EpisodeAlerts
 from gaia_grpc.state.alerts.episode_store import Episode
+from gaia_grpc.state.alerts.listing import Listing
 from gaia_grpc.state.alerts.model import AnyEstimate, ModelEstimate, ModelSeverities
-from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.base.commands import LIFE_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.channels import ERROR_TYPES, PLACES_OF
-from gaia_grpc.state.detector.error_patterns import ERRORS_GROUP, Finding, find_errors
+from gaia_grpc.state.detector.error_patterns import (
+    ERRORS_GROUP,
+    EXCESSIVE_ERRORS,
+    REPEATED_ERRORS,
+    Finding,
+    find_errors,
+)
 from gaia_grpc.state.detector.features import WINDOW_MS
 from gaia_grpc.state.detector.patterns import (
     EXCESSIVE_CORRECTIONS,
@@ -35,8 +45,13 @@ from gaia_grpc.state.detector.patterns import (
     read_limits,
     span_of,
 )
+from gaia_grpc.state.detector.severity import LOW
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline
+
+RISK_STEP: Final = 1.15
+MIN_RISK_STEP: Final = 0.01
+"""A listed alert gets the current risk when that has changed by this factor and this amount."""
 
 
 class AlertEpisodes:
@@ -46,15 +61,14 @@ class AlertEpisodes:
         self,
         context: Context,
         store: AlertStore,
-        notifier: AlertNotifier,
         model: ModelSeverities,
         alerts: EpisodeAlerts,
     ) -> None:
         self._context = context
         self._store = store
-        self._notifier = notifier
         self._model = model
         self._alerts = alerts
+        self._listing = Listing(model, alerts)
         model.follower = self._apply_model
         self.read_settings()
 
@@ -76,14 +90,30 @@ class AlertEpisodes:
             if finding is not None:
                 self._apply_finding(timeline, key, window, finding)
             return
-        has_news = self._model.note(timeline.timeline_id, key[1], touched)
+        timeline_id = timeline.timeline_id
+        has_news = self._model.note(timeline_id, key[1], touched)
+        findings = find_patterns(window, touched, self._limits)
+        if not has_news and not findings:
+            return
+        floor = self._model.floor(timeline_id, key)
         is_worse = False
-        for finding in find_patterns(window, touched, self._limits):
+        for finding in self._listing.weigh(timeline, key, window, touched, findings):
             is_worse |= self._apply_finding(timeline, key, window, finding)
-        if is_worse:
+        if is_worse and not self._listing.is_outweighed(timeline, key, window):
             self._raise_mixed(timeline, key, window)
         if has_news:
-            self._model.evaluate(timeline, key, window)
+            has_risen = self._model.floor(timeline_id, key) > floor
+            at_once = has_risen and self._model.weighs(timeline_id, key[1])
+            self._lower_outweighed(timeline, key, window)
+            self._model.evaluate(timeline, key, window, at_once=at_once)
+
+    def _lower_outweighed(self, timeline: Timeline, key: Key, window: StudentWindow) -> None:
+        """Lowers the alerts of patterns that right answers have come to outweigh."""
+        now_ms = self._store.clock_ms(timeline.timeline_id)
+        for episode in self._listing.outweighed(timeline.timeline_id, key, window, now_ms):
+            self._alerts.lower_pattern(episode)
+            estimate = self._model.estimate(window, key[1], now_ms)
+            self._rewrite(timeline, window, episode, estimate, LOW)
 
     def reconsider(
         self, timeline: Timeline, key: Key, window: StudentWindow, withdrawn_ms: int
@@ -113,14 +143,16 @@ class AlertEpisodes:
         episode = self._alerts.episodes.get(episode_key)
         if episode is not None and not episode.is_open:
             over_ms = episode.closed_ms + self._cooldown_ms
-            if timeline.clock_ms < over_ms and finding.severity <= episode.severity:
+            is_quiet = timeline.clock_ms < over_ms and finding.severity <= episode.severity
+            if is_quiet and not self._listing.is_failing(timeline.timeline_id, key):
                 return False
             self._alerts.forget(episode)
             episode = None
         if episode is None:
             alert = self._new_alert(timeline, key, window, finding.at_ms)
             alert.pattern = finding.pattern
-            alert.severity = alert_pb2.Severity.ValueType(finding.severity)
+            ceiling = self._model.ceiling(timeline.timeline_id, key)
+            alert.severity = alert_pb2.Severity.ValueType(min(finding.severity, ceiling))
             estimate = self._estimate(timeline, key, window, finding)
             self._model.describe(alert, [finding], estimate, self._limits.window_ms)
             self._alerts.open(episode_key, alert, finding.severity, timeline, finding.hold_until_ms)
@@ -135,10 +167,13 @@ class AlertEpisodes:
                 estimate = self._estimate(timeline, key, window, finding)
                 self._alerts.rewrite(record, episode, [finding], estimate, severity)
             return True
-        if finding.pattern == EXCESSIVE_CORRECTIONS and not episode.mixed:
-            # Of two patterns with the same severity, only this one is worse than the other.
+        milder = REPEATED_CORRECTIONS if finding.pattern == EXCESSIVE_CORRECTIONS else ""
+        if finding.pattern == EXCESSIVE_ERRORS and finding.severity == LOW:
+            milder = REPEATED_ERRORS
+        if milder and not episode.mixed:
+            # A worse pattern with the same severity replaces the milder one.
             record = self._store.records[episode.number]
-            if record.message().pattern == REPEATED_CORRECTIONS:
+            if record.message().pattern == milder:
                 estimate = self._estimate(timeline, key, window, finding)
                 self._alerts.rewrite(record, episode, [finding], estimate, record.severity)
         return False
@@ -149,7 +184,7 @@ class AlertEpisodes:
         if len(standing) < 2:
             return
         worst = min(standing, key=lambda each: (-each.severity, each.number))
-        wanted = min(worst.severity + 1, CRITICAL)
+        wanted = min(worst.severity + 1, self._model.ceiling(timeline.timeline_id, key))
         if any(each.mixed and self._alerts.pattern_severity(each) >= wanted for each in standing):
             return
         self._alerts.episodes.frozen.changing(worst.number)
@@ -180,10 +215,13 @@ class AlertEpisodes:
         key: Key,
         window: StudentWindow | None,
         estimate: ModelEstimate | None,
-        severity: int,
+        is_tick: bool,
     ) -> None:
         """Applies the model's severity to a student's alerts; a dropped window is None."""
         timeline_id = timeline.timeline_id
+        severity = self._model.severity(timeline_id, key)
+        if is_tick and window is not None:
+            self._lower_outweighed(timeline, key, window)
         target = self._alerts.followed(timeline_id, key)
         if target is None:
             if severity and window is not None and not self._is_quiet(timeline, key, severity):
@@ -203,17 +241,44 @@ class AlertEpisodes:
         record = self._store.records[target.number]
         wanted = max(self._alerts.pattern_severity(target), severity)
         if wanted != record.severity:
-            findings = []
-            if window is not None and target.key[3] != STRUGGLE_GROUP:
-                findings = self._current_findings(timeline, key, window, target)
-            self._alerts.rewrite(record, target, findings, estimate, wanted)
-        elif severity >= MEDIUM and record.state == alert_pb2.ALERT_STATE_OPEN:
-            alert = record.message()
-            if not alert.pushed and not record.push_wait:
-                self._notifier.push(record, alert)
+            self._rewrite(timeline, window, target, estimate, wanted)
+        elif severity >= MEDIUM:
+            if is_tick and estimate is not None and self._model.weighs(timeline_id, key[1]):
+                self._update_risk(timeline, window, target, estimate)
+            self._alerts.push_if_due(target)
+
+    def _update_risk(
+        self,
+        timeline: Timeline,
+        window: StudentWindow | None,
+        episode: Episode,
+        estimate: ModelEstimate,
+    ) -> None:
+        """Keeps the risk of a listed alert current, because boards order their list by it."""
+        record = self._store.records[episode.number]
+        low, high = sorted((record.message().confidence, estimate.confidence))
+        if high >= max(low * RISK_STEP, low + MIN_RISK_STEP):
+            self._rewrite(timeline, window, episode, estimate, record.severity)
+
+    def _rewrite(
+        self,
+        timeline: Timeline,
+        window: StudentWindow | None,
+        episode: Episode,
+        estimate: AnyEstimate | None,
+        severity: int,
+    ) -> None:
+        """Gives an alert a severity, with the patterns that hold now."""
+        findings = []
+        if window is not None and episode.key[3] != STRUGGLE_GROUP:
+            findings = self._current_findings(timeline, window.key, window, episode)
+        record = self._store.records[episode.number]
+        self._alerts.rewrite(record, episode, findings, estimate, severity)
 
     def _is_quiet(self, timeline: Timeline, key: Key, severity: int) -> bool:
         """Whether an episode of any group ended a short time ago and was as severe."""
+        if self._listing.is_failing(timeline.timeline_id, key):
+            return False
         after_ms = self._store.clock_ms(timeline.timeline_id) - self._cooldown_ms
         return severity <= self._alerts.episodes.ended_after(
             timeline.timeline_id, key, ALL_GROUPS, after_ms

@@ -45,6 +45,8 @@ class EventRecord:
     severity: int
     body: bytes
     pushed: bool = False
+    peak: int = 0
+    """A higher severity that the alert had. Subscribers to that one also get this event."""
 
     def message(self) -> alert_pb2.AlertEvent:
         """The event as the API returns it."""
@@ -284,7 +286,7 @@ class AlertLog:
             if len(found) >= limit or scanned >= SCANNED_AT_MOST:
                 return found, sequence - 1
             event = self._events[self._gone + sequence - self.oldest]
-            if event.body and selection.matches(event.student_id, event.severity):
+            if event.body and selection.matches(event.student_id, event.peak or event.severity):
                 found.append(event)
         return found, max(self.newest, after_sequence)
 
@@ -342,6 +344,7 @@ def _encode(event: EventRecord) -> metrics_record_pb2.AlertEventRecord:
         severity=event.severity,
         alert=event.body,
         pushed=event.pushed,
+        peak=event.peak,
     )
 
 
@@ -357,4 +360,5 @@ def _decode(sequence: int, stored: metrics_record_pb2.AlertEventRecord) -> Event
         severity=stored.severity,
         body=stored.alert,
         pushed=stored.pushed,
+        peak=stored.peak,
     )

@@ -7,28 +7,43 @@ version's model only gives a confidence to the alerts of patterns.
 
 From level 12 on there is one model for all apps (detector/app_model.py), unless the settings name
 an older one. It looks only when answers or hints arrive.
+
+From level 29 on, the severity of a failing student has a floor, and that of any other student is at
+most LOW (listing.py). The floor is checked every 5 s too.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import metrics_record_pb2
 
 from gaia_grpc.state.alerts.app_rates import AppRates
-from gaia_grpc.state.alerts.episode_store import EpisodeKey
+from gaia_grpc.state.alerts.episode_store import EpisodeKey, next_tick
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
-from gaia_grpc.state.base.commands import APP_LEVEL, LIFE_LEVEL
+from gaia_grpc.state.base.commands import APP_LEVEL, LIFE_LEVEL, OWN_USUAL_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.detector import prior_model
 from gaia_grpc.state.detector.app_model import AppEstimate, AppModel
+from gaia_grpc.state.detector.app_rate import PRIOR_OUTCOMES, SENDS_RIGHT
 from gaia_grpc.state.detector.error_patterns import Finding
 from gaia_grpc.state.detector.explanation import describe_alert
+from gaia_grpc.state.detector.failing import NO_FLOOR, FailingRule, Floor
 from gaia_grpc.state.detector.patterns import Touched
-from gaia_grpc.state.detector.severity import IDLE, SeverityState, next_check_ms, read_ladder, step
+from gaia_grpc.state.detector.severity import (
+    CRITICAL,
+    HIGH,
+    IDLE,
+    LOW,
+    MEDIUM,
+    SeverityState,
+    next_check_ms,
+    read_ladder,
+    step,
+)
 from gaia_grpc.state.detector.struggle_model import Detector, Estimate
 from gaia_grpc.state.detector.text import describe
 from gaia_grpc.state.models import any_1
@@ -45,10 +60,20 @@ SEPARATOR: Final = "\n"
 ModelEstimate: TypeAlias = AppEstimate | Estimate
 AnyEstimate: TypeAlias = ModelEstimate | prior_model.Estimate
 Follower: TypeAlias = Callable[
-    [Timeline, Key, StudentWindow | None, ModelEstimate | None, int], None
+    [Timeline, Key, StudentWindow | None, ModelEstimate | None, bool], None
 ]
+"""Gets the window, None if it was dropped, its estimate, and whether a timer caused the call."""
 Place: TypeAlias = tuple[str, str, str]
 """(timeline_id, student_id, app_name)."""
+
+
+class Standing(NamedTuple):
+    """The stored severity of one student in one app."""
+
+    state: SeverityState
+    floor: Floor
+    due_ms: int
+    """Time of the next evaluation."""
 
 
 class ModelSeverities:
@@ -61,8 +86,7 @@ class ModelSeverities:
         self._rates = rates
         self._timelines = timelines
         self._timers = timers
-        self._severities: dict[Place, tuple[SeverityState, int]] = {}
-        """Each with the time of its next evaluation."""
+        self._severities: dict[Place, Standing] = {}
         self._frozen = Frozen(self._severities, _encode)
         self.follower: Follower = _ignore
         timers.register(TIMER, self._due)
@@ -76,6 +100,7 @@ class ModelSeverities:
         self._detector = Detector(settings)
         self._app_model = AppModel(settings)
         self._ladder = read_ladder(settings)
+        self.rule = FailingRule(settings)
         self._push_again_ms = settings.milliseconds("alert.push_again_after")
 
     # --- estimates
@@ -103,7 +128,7 @@ class ModelSeverities:
         """Writes evidence and text into an alert; below level 3 also pattern, severity and push."""
         self._context.work.spent_us += DESCRIPTION_US
         if isinstance(found, AppEstimate):
-            found = found.explained()
+            found = found.explained(is_own=self._context.feature_level >= OWN_USUAL_LEVEL)
         if isinstance(found, Estimate):
             describe_alert(alert, findings, found, pattern_window_ms=pattern_window_ms)
         else:
@@ -120,13 +145,64 @@ class ModelSeverities:
     def severity(self, timeline_id: str, key: Key) -> int:
         """The model's severity for a student in an app; 0 without an episode."""
         known = self._severities.get((timeline_id, *key))
-        return IDLE if known is None else known[0].severity
+        if known is None:
+            return IDLE
+        if not self.weighs(timeline_id, key[1]):
+            return known.state.severity
+        if known.floor.severity:
+            # The answers and the risk are two signs, like two patterns at once.
+            return max(min(known.state.severity + 1, CRITICAL), known.floor.severity)
+        return min(known.state.severity, LOW)
 
-    def take_push(self, episode_key: EpisodeKey, severity: int) -> bool:
+    def weighs(self, timeline_id: str, app_name: str) -> bool:
+        """Returns whether right and wrong answers together decide who is listed in an app."""
+        return (
+            self.rule.is_on
+            and bool(self._rates.get(timeline_id, app_name).sends & SENDS_RIGHT)
+            and self._is_by_app(app_name)
+        )
+
+    def is_calibrated(self, timeline_id: str, app_name: str) -> bool:
+        """Returns whether an app's own outcomes count more than the initial base rate."""
+        return self._rates.get(timeline_id, app_name).outcomes >= PRIOR_OUTCOMES
+
+    def ceiling(self, timeline_id: str, key: Key) -> int:
+        """Returns the highest severity of a pattern.
+
+        CRITICAL puts a student above all others. Where the risk can be trusted, it must agree.
+        """
+        if not self.weighs(timeline_id, key[1]) or not self.is_calibrated(timeline_id, key[1]):
+            return CRITICAL
+        known = self._severities.get((timeline_id, *key))
+        return CRITICAL if known is not None and known.state.severity >= MEDIUM else HIGH
+
+    def floor(self, timeline_id: str, key: Key) -> int:
+        """Returns the lowest severity of a failing student; 0 for any other."""
+        known = self._severities.get((timeline_id, *key))
+        return IDLE if known is None else known.floor.severity
+
+    def raise_floor(self, timeline: Timeline, key: Key, severity: int) -> None:
+        """Notes that a student is failing; the caller calls `evaluate` next.
+
+        The floor is also kept in an app without right answers, since the first may come soon.
+        """
+        place, now_ms = (timeline.timeline_id, *key), timeline.clock_ms
+        known = self._severities.get(place)
+        state, floor = (known.state, known.floor) if known else (SeverityState(), NO_FLOOR)
+        self._keep(place, state, floor.after(severity, now_ms), now_ms)
+
+    def drop_floor(self, timeline_id: str, key: Key) -> None:
+        """Forgets that a student is failing. The next evaluation applies that to other alerts."""
+        place = (timeline_id, *key)
+        if (known := self._severities.get(place)) is not None:
+            self._frozen.changing(place)
+            self._severities[place] = known._replace(floor=NO_FLOOR)
+
+    def take_push(self, episode_key: EpisodeKey, severity: int, gap_ms: int = 0) -> bool:
         """Returns whether a pattern may push now, and remembers it (from feature level 12 on).
 
         A burst of errors is normal in a fast app. So the next push needs more: an hour, a higher
-        severity, or the model's agreement.
+        severity, or the model's agreement. A higher severity needs `gap_ms` since the last push.
         """
         timeline_id, student_id, app_name, _ = episode_key
         timeline = self._timelines.get(timeline_id)
@@ -138,8 +214,9 @@ class ModelSeverities:
             level = window.level = Level()
         if level.pushed:
             pushed_ms, pushed_severity = level.pushed
-            is_soon = timeline.clock_ms - pushed_ms < self._push_again_ms
-            if is_soon and severity <= pushed_severity:
+            since_ms = timeline.clock_ms - pushed_ms
+            is_higher = severity > pushed_severity and (not gap_ms or since_ms >= gap_ms)
+            if since_ms < self._push_again_ms and not is_higher:
                 return False
         level.pushed = (timeline.clock_ms, severity)
         return True
@@ -158,10 +235,12 @@ class ModelSeverities:
     def _is_by_app(self, app_name: str) -> bool:
         return self._detector.model_of(app_name) is any_1.MODEL
 
-    def evaluate(self, timeline: Timeline, key: Key, window: StudentWindow) -> None:
+    def evaluate(
+        self, timeline: Timeline, key: Key, window: StudentWindow, *, at_once: bool = False
+    ) -> None:
         """Evaluates a window after new metrics, if it is time; the window may change."""
         clock_ms = timeline.clock_ms
-        if not self._detector.due(window, clock_ms):
+        if not at_once and not self._detector.due(window, clock_ms):
             return
         found = self._evaluate(window, key[1], clock_ms)
         if isinstance(found, AppEstimate):
@@ -174,9 +253,12 @@ class ModelSeverities:
     def start_over(self, timeline: Timeline, key: Key, window: StudentWindow) -> bool:
         """Drops a severity that the window would not begin now; returns whether there is none."""
         place, fresh, now_ms = (timeline.timeline_id, *key), SeverityState(), timeline.clock_ms
-        if place in self._severities:
+        if self.weighs(timeline.timeline_id, key[1]):
+            if place in self._severities and self.rule.judge(window, now_ms).severity:
+                return False
+        elif place in self._severities:
             step(fresh, now_ms, self._evaluate(window, key[1], now_ms), self._ladder)
-            if next_check_ms(fresh, now_ms) is not None:
+            if not fresh.idle:
                 return False
         self._drop(place)
         return True
@@ -190,10 +272,17 @@ class ModelSeverities:
         if window is None:
             # The window was dropped, after a long silence or with the student.
             self._drop((timeline_id, student_id, app_name))
-            self.follower(timeline, (student_id, app_name), None, None, IDLE)
+            self.follower(timeline, (student_id, app_name), None, None, True)
             return
+        place = (timeline_id, student_id, app_name)
+        state, floor, _ = self._severities[place]
+        if floor.severity:
+            severity = self.rule.judge(window, now_ms).severity if self.rule.is_on else IDLE
+            self._keep(place, state, floor.after(severity, now_ms), now_ms)
+            if state.idle and not self.weighs(timeline_id, app_name):
+                return
         found = self._evaluate(window, app_name, now_ms)
-        self._step(timeline, (student_id, app_name), window, found, now_ms)
+        self._step(timeline, (student_id, app_name), window, found, now_ms, is_tick=True)
 
     def _step(
         self,
@@ -202,24 +291,28 @@ class ModelSeverities:
         window: StudentWindow,
         found: ModelEstimate,
         now_ms: int,
+        *,
+        is_tick: bool = False,
     ) -> None:
         place = (timeline.timeline_id, *key)
         known = self._severities.get(place)
-        state = SeverityState() if known is None else known[0]
+        state, floor = (known.state, known.floor) if known else (SeverityState(), NO_FLOOR)
         if known is not None:
             self._frozen.changing(place)
         step(state, now_ms, found, self._ladder)
-        due_ms = next_check_ms(state, now_ms)
+        if known is not None or is_tick or not state.idle:
+            self._keep(place, state, floor, now_ms)
+            self.follower(timeline, key, window, found, is_tick)
+
+    def _keep(self, place: Place, state: SeverityState, floor: Floor, now_ms: int) -> None:
+        """Stores a severity until its next evaluation, or drops one that holds no information."""
+        due_ms = next_tick(now_ms + 1) if floor.severity else next_check_ms(state, now_ms)
         if due_ms is None:
-            if known is not None:
-                self._drop(place)
-        else:
-            if known is None:
-                self._frozen.changing(place)
-            self._severities[place] = (state, due_ms)
-            self._set_due(place, due_ms)
-        if known is not None or due_ms is not None:
-            self.follower(timeline, key, window, found, state.severity)
+            self._drop(place)
+            return
+        self._frozen.changing(place)
+        self._severities[place] = Standing(state, floor, due_ms)
+        self._set_due(place, due_ms)
 
     def _drop(self, place: Place) -> None:
         if place in self._severities:
@@ -255,17 +348,21 @@ class ModelSeverities:
         place = (stored.timeline_id, stored.student_id, stored.app_name)
         if place in self._severities:
             raise ValueError(f"a machine of {place} is there twice")
-        self._severities[place] = (SeverityState.unpack(list(stored.machine)), stored.due_ms)
+        state = SeverityState.unpack(list(stored.machine))
+        floor = Floor(stored.floor, stored.floor_ms)
+        self._severities[place] = Standing(state, floor, stored.due_ms)
         self._set_due(place, stored.due_ms)
 
 
-def _encode(place: Place, standing: tuple[SeverityState, int]) -> bytes:
+def _encode(place: Place, standing: Standing) -> bytes:
     return metrics_record_pb2.StruggleRecord(
         timeline_id=place[0],
         student_id=place[1],
         app_name=place[2],
-        machine=standing[0].pack(),
-        due_ms=standing[1],
+        machine=standing.state.pack(),
+        due_ms=standing.due_ms,
+        floor=standing.floor.severity,
+        floor_ms=standing.floor.held_ms,
     ).SerializeToString(deterministic=True)
 
 
@@ -274,7 +371,7 @@ def _ignore(
     key: Key,
     window: StudentWindow | None,
     found: ModelEstimate | None,
-    severity: int,
+    is_tick: bool,
 ) -> None:
     """The follower until episodes.py sets its own."""
-    del timeline, key, window, found, severity
+    del timeline, key, window, found, is_tick

@@ -8,7 +8,7 @@ uses that budget.
 
 An alert that is still OPEN becomes ESCALATED `alert.acknowledge_timeout` after its first push, or
 after the end of a mute. It then goes to one more teacher by the same rule, if the roster has
-another one.
+another one. With `alert.weigh_answers`, an alert that has fallen to LOW notifies nobody.
 """
 
 from __future__ import annotations
@@ -59,6 +59,7 @@ class AlertNotifier:
         settings = self._context.settings
         self._timeout_ms = settings.milliseconds("alert.acknowledge_timeout")
         self._mute_ms = settings.milliseconds("alert.acknowledged_mute")
+        self._weighs_answers = settings.is_on("alert.weigh_answers")
         self._budgets.most = settings.integer("alert.push_budget")
 
     def settings_changed(self) -> None:
@@ -85,6 +86,15 @@ class AlertNotifier:
         if push_wait == NO_PUSH:
             _mark_pushed(alert, self._store.clock_ms(alert.timeline_id))
         self._store.emit(record, alert, change, pushed=push_wait == NO_PUSH, push_wait=push_wait)
+
+    def lower(self, record: AlertRecord, alert: alert_pb2.Alert, peak: int) -> None:
+        """Stores a lower severity. A push that waits is dropped if the student is not listed."""
+        push_wait = NO_PUSH if self._is_unlisted(alert) else record.push_wait
+        change = alert_pb2.ALERT_CHANGE_SEVERITY_LOWERED
+        self._store.emit(record, alert, change, push_wait=push_wait, peak=peak)
+
+    def _is_unlisted(self, alert: alert_pb2.Alert) -> bool:
+        return self._weighs_answers and alert.severity < alert_pb2.SEVERITY_MEDIUM
 
     def push(self, record: AlertRecord, alert: alert_pb2.Alert) -> None:
         """Pushes an alert without another change, now or as soon as it may be."""
@@ -115,7 +125,7 @@ class AlertNotifier:
         """Mutes an alert for a time. If it is still open then, it is pushed again."""
         alert = record.message()
         alert.muted_until_ms = self._store.clock_ms(alert.timeline_id) + length_ms
-        wanted = alert.pushed or record.push_wait != NO_PUSH
+        wanted = (alert.pushed or record.push_wait != NO_PUSH) and not self._is_unlisted(alert)
         self._store.emit(
             record,
             alert,
@@ -175,6 +185,7 @@ class AlertNotifier:
             alert.state != alert_pb2.ALERT_STATE_OPEN
             or not alert.pushed_at_ms
             or not self._timeout_ms
+            or self._is_unlisted(alert)
         ):
             return None
         return max(alert.pushed_at_ms, alert.muted_until_ms) + self._timeout_ms

@@ -142,14 +142,18 @@ class AlertStore:
         *,
         pushed: bool = False,
         push_wait: int = NO_PUSH,
+        peak: int = 0,
     ) -> None:
-        """Stores the alert, the event of its change, and the reason why its push waits."""
+        """Stores the alert, the event of its change, and the reason why its push waits.
+
+        `peak`: see `EventRecord`.
+        """
         self._frozen.changing(record.number)
         record.last_sequence = alert.last_sequence = self.log.newest + 1
         record.severity = alert.severity
         record.state = alert.state
         record.push_wait = push_wait if record.is_open else NO_PUSH
-        record.body = self._append(record.number, alert, change, pushed)
+        record.body = self._append(record.number, alert, change, pushed, peak)
         self.listener(record, alert)
         if alert.student_id and not alert.timeline_id:
             self.recorder(record.number, alert, change == alert_pb2.ALERT_CHANGE_OPENED)
@@ -160,7 +164,9 @@ class AlertStore:
         record.push_wait = push_wait
         self.listener(record, alert)
 
-    def _append(self, number: int, alert: alert_pb2.Alert, change: Change, pushed: bool) -> bytes:
+    def _append(
+        self, number: int, alert: alert_pb2.Alert, change: Change, pushed: bool, peak: int = 0
+    ) -> bytes:
         """Adds an event with the changed alert; returns the alert's bytes."""
         body = alert.SerializeToString(deterministic=True)
         self.log.append(
@@ -175,6 +181,7 @@ class AlertStore:
                 severity=alert.severity,
                 body=body,
                 pushed=pushed,
+                peak=peak,
             )
         )
         self._context.touch(topics.ALERTS)

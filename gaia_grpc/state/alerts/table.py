@@ -58,9 +58,7 @@ class AlertsTable:
         self._episode_alerts = EpisodeAlerts(
             context, self._store, self._notifier, self._timers, self._model
         )
-        self._episodes = AlertEpisodes(
-            context, self._store, self._notifier, self._model, self._episode_alerts
-        )
+        self._episodes = AlertEpisodes(context, self._store, self._model, self._episode_alerts)
         self._help = HelpRequests(
             context, self._store, self._notifier, self._model, self._episode_alerts
         )
@@ -184,8 +182,7 @@ class AlertsTable:
             is_over = episode.is_open and episode.number <= int(newest)
             record = self._store.get(episode.number) if is_over else None
             if record is not None and record.message().classroom_id == classroom_id:
-                now_ms = self._store.clock_ms(LIVE)
-                self._episode_alerts.end(episode, now_ms, note="the lesson has ended")
+                self._episode_alerts.resolve(record, "", "the lesson has ended")
 
     # --- commands
 

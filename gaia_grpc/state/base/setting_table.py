@@ -97,6 +97,12 @@ ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
      "Errors in alert.errors_window that raise repeated_errors."),
     ("alert.excessive_errors", "int", "5", "1", "1000",
      "Errors in alert.errors_window that raise excessive_errors."),
+    ("alert.weigh_answers", "switch", "off", "off", "on",
+     "Right and wrong answers together decide who is listed. If off, patterns and the risk alone"
+     " set the severities."),
+    ("alert.failing_errors", "int", "4", "1", "1000",
+     "Errors and hints in 5 minutes that list a student, if they are at least 1.5 times the right"
+     " answers."),
     ("alert.critical_streak", "int", "8", "1", "1000",
      "Errors in a row that make an alert critical."),
     ("alert.repeated_corrections", "int", "10", "1", "10000",
@@ -253,6 +259,7 @@ NEW_DEFAULTS: dict[int, dict[str, str]] = {
     19: {"clock.erase_after": "3d"},
     26: {"answer.retention": "35d"},
     27: {"lesson.retention": "365d"},
+    29: {"alert.weigh_answers": "on"},
 }
 """Defaults that a feature level changed. The command that raises the level sets the new value,
 unless somebody chose another one. The rows keep the first default: older logs depend on it."""
@@ -285,6 +292,15 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
     27: {
         "lesson.retention": "How long records of lessons, results in sets and the students' usual"
         " error rates are kept; 0ms keeps no lessons. An upgrade never lengthens it.",
+    },
+    29: {
+        "alert.cooldown": "Quiet time after an alert of the same student, app and pattern group"
+        " ended. New errors that list the student end it.",
+        "alert.excessive_errors": "Errors in alert.errors_window that raise excessive_errors, and"
+        " wrong answers in a row that raise a high alert.",
+        "alert.push_again_after": "After a push, the same student and app are pushed again only"
+        " after this long, or for a higher severity. Where answers are not weighed, a confidence"
+        " of 0.30 also suffices.",
     },
 }
 """Descriptions that a feature level changed. They are part of results, so the rows keep theirs."""
@@ -366,6 +382,8 @@ SINCE_LEVELS: dict[str, int] = {
     "task.dead_retention": 26,
     "task.max_mib": 26,
     "task.max_output_kib": 26,
+    "alert.weigh_answers": 29,
+    "alert.failing_errors": 29,
 }
 """The first feature level at which a cluster has a setting; level 1 for all others.
 

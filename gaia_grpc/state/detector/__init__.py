@@ -7,6 +7,7 @@
     answers.py          its inputs, read from a student's window
     app_rate.py         how often the students of an app struggle; the model starts from that
     severity.py         turns the model's probabilities over time into a severity
+    failing.py          weighs wrong answers against right ones: who is failing
     explanation.py      the evidence and text of an alert
     struggle_model.py   the model below feature level 12; `app_model.py` uses parts of it
     features.py         its inputs

@@ -93,9 +93,10 @@ RANGE_US: Final = 15
 VALUES_A_US: Final = 8
 
 
-def read_answers(window: StudentWindow, end_ms: int) -> Answers:
-    """Reads the 5 minutes that end at `end_ms`."""
-    start_ms = end_ms - WINDOW_MS
+def read_answers(window: StudentWindow, end_ms: int, start_ms: int | None = None) -> Answers:
+    """Reads `start_ms < t <= end_ms`; by default the 5 minutes that end there."""
+    if start_ms is None:
+        start_ms = end_ms - WINDOW_MS
     wrong = answers = hints = 0
     times: list[int] = []
     newest: list[Answer] = []
@@ -136,6 +137,32 @@ def read_answers(window: StudentWindow, end_ms: int) -> Answers:
         times[-1] if times else NEVER,
         right_ms,
     )
+
+
+def longest_run(window: StudentWindow, span: tuple[int, int], from_ms: int, enough: int) -> int:
+    """Counts wrong answers in a row, in `span[0] < t <= span[1]`; exact up to `enough`.
+
+    Returns the run that still lasts, or a longer one that has an answer from `from_ms` on. Each
+    metric is one answer here: a sum of errors does not say that they came in a row.
+    """
+    answers: list[tuple[int, bool]] = []
+    for types, split, _, _ in _KINDS:
+        for series, first, last in window.ranges(types, *span):
+            earlier = 0
+            for at in range(last - 1, first - 1, -1):
+                wrong, count = split(series.values[at])
+                if count:
+                    answers.append((series.times[at], 2 * wrong >= count))
+                    earlier += series.times[at] < from_ms
+                if earlier >= enough:
+                    break
+    window.work.spent_us += RANGE_US + len(answers)
+    longest = run = 0
+    for time_ms, is_wrong in sorted(answers):
+        run = run + 1 if is_wrong else 0
+        if time_ms >= from_ms:
+            longest = max(longest, run)
+    return max(longest, run)
 
 
 def _rolling(series: Series, weights: Weights) -> RollingSum:

@@ -36,7 +36,7 @@ from gaia_grpc.state.detector.struggle_model import (
 )
 from gaia_grpc.state.models import any_1
 from gaia_grpc.state.models.form import Model, Weight
-from gaia_grpc.state.windows.level import LEARN_EVERY_MS, NOT_YET, Level
+from gaia_grpc.state.windows.level import LEARN_EVERY_MS, NOT_YET, PRIOR_WINDOWS, Level
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
 
@@ -92,8 +92,11 @@ class AppEstimate(NamedTuple):
         weight = self.model.weights[feature]
         return value >= weight.mean + SPEAKS * weight.deviation
 
-    def explained(self) -> Estimate:
-        """The form that an alert's evidence and text are made of."""
+    def explained(self, *, is_own: bool = True) -> Estimate:
+        """The form that an alert's evidence and text are made of.
+
+        `is_own`: the usual error rate is the student's own. The model's is drawn to the cohort's.
+        """
         answers = self.answers
         values: list[float | None] = [None] * len(FEATURES)
         values[USUAL] = error_rate(answers)
@@ -102,6 +105,9 @@ class AppEstimate(NamedTuple):
         decided, hinted = answers.decisions > 0, answers.hints > 0
         since_ms = answers.first_ms if answers.right_ms == NEVER else answers.right_ms
         weights = self.model.weights
+        usual = self.usual
+        if is_own and self.windows:
+            usual = max(usual + (usual - weights[USUAL].mean) * PRIOR_WINDOWS / self.windows, 0.0)
         return Estimate(
             model=replace(self.model, base_rate=self.base_rate),
             reading=Reading(
@@ -122,7 +128,7 @@ class AppEstimate(NamedTuple):
             failing=self.failing,
             streak=answers.streak,
             windows=self.windows,
-            owns=(self.usual, weights[LAST].mean, weights[HINTS].mean),
+            owns=(usual, weights[LAST].mean, weights[HINTS].mean),
             contributions=self.contributions,
             by_app=True,
         )

@@ -137,7 +137,7 @@ def _read_token(body: lesson_pb2.ListLessonsRequest) -> tuple[int, str]:
 
 
 def _serious(row: Row) -> list[RowAlert]:
-    """Returns the alerts that ask for a teacher. Low ones are only listed on the board."""
+    """Returns the alerts that ask for a teacher."""
     return [alert for alert in row.alerts if alert.severity >= alert_pb2.SEVERITY_MEDIUM]
 
 

@@ -79,7 +79,7 @@ TIMELINE_TIMES: Final[Mapping[str, str]] = {
     "HistoryTimelineRecord": "from_ms floor_ms",
     "InterventionWindow": "start_ms end_ms",
     "PushBudgetRecord": "push_ms",
-    "StruggleRecord": "due_ms",
+    "StruggleRecord": "due_ms floor_ms",
     "TimelineRecord": "clock_ms",
     "WindowRecord": "swept_ms packed_through_ms since_ms",
 }

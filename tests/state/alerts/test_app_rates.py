@@ -113,7 +113,7 @@ def test_a_calm_student_is_pushed_once_an_hour() -> None:
     """Bursts of errors between many right answers: records each time, but one push."""
     lesson = Lesson()
     for _ in range(4):
-        lesson.publish([("correct", 1, lesson.now_ms - at) for at in range(20)])
+        lesson.publish([("correct", 1, lesson.now_ms - 5_000 - at) for at in range(20)])
         lesson.errors(0, 1, 2, 3, 4)
         lesson.advance(840_000)
         lesson.publish([("correct", 1, lesson.now_ms)])

@@ -14,6 +14,8 @@ NO_PATTERNS = (
     ("alert.excessive_errors", "1000"),
     ("alert.accuracy_answers", "100"),
 )
+UNWEIGHED = ("alert.weigh_answers", "off")
+"""Leaves the severity to the model; test_listing.py has the default."""
 
 
 def known_app(*settings: tuple[str, str]) -> Lesson:
@@ -70,6 +72,7 @@ def test_silence_ends_it_too() -> None:
 def test_a_teachers_end_is_followed_by_quiet() -> None:
     lesson = known_app(
         *NO_PATTERNS,
+        UNWEIGHED,
         ("detector.critical_enter", "1"),
         ("detector.high_enter", "0.99"),
         ("detector.unresolved_after", "1d"),
@@ -102,7 +105,7 @@ def test_the_model_pushes_what_stood_on_the_board_unless_a_teacher_saw_it() -> N
             ("detector.low_exit", "0.005"), ("detector.low_enter", "0.01"),
             ("detector.medium_exit", "0.01"), ("detector.medium_enter", "0.02"),
             ("detector.high_enter", "0.99"), ("detector.critical_enter", "1"),
-            ("detector.unresolved_after", "1d"), ("alert.acknowledged_mute", "0ms"),
+            ("detector.unresolved_after", "1d"), ("alert.acknowledged_mute", "0ms"), UNWEIGHED,
         )  # fmt: skip
         lesson.publish([("correct", 1, lesson.now_ms - 100_000 - at) for at in range(12)])
         lesson.errors(95, 90, 20, 10, 0)

@@ -68,10 +68,11 @@ def test_f8_false_positives_on_noisy_traces() -> None:
 
 
 @pytest.mark.slow
-def test_every_injected_burst_is_found() -> None:
+@pytest.mark.parametrize("weighed", ["on", "off"])
+def test_every_injected_burst_is_found(weighed: str) -> None:
     """At least 5 errors within a minute, in any order, amid normal work."""
     draw = random.Random(10)
-    lesson = Lesson(("alert.push_budget", "1000"))
+    lesson = Lesson(("alert.push_budget", "1000"), ("alert.weigh_answers", weighed))
     traces = []
     for _ in range(TRACES):
         samples = noisy(draw, lesson.now_ms)
@@ -81,4 +82,18 @@ def test_every_injected_burst_is_found() -> None:
         traces.append(samples)
     found = alerts_of(traces, lesson)
     assert len(found) == TRACES
-    assert all(alert.severity >= HIGH and alert.pushed for alert in found)
+    assert {alert.pattern for alert in found} == {"excessive_errors"}
+    urgent = {alert.student_id for alert in found if alert.severity >= HIGH and alert.pushed}
+    assert urgent == {
+        f"s{number}"
+        for number, samples in enumerate(traces)
+        if weighed == "off" or "xxxxx" in marks(samples)
+    }
+    assert len(urgent) > 10
+
+
+def marks(samples: list[Sample]) -> str:
+    """The answers in the order of time: `x` is wrong, and `o` right."""
+    names = {"error": "x", "correct": "o", "accuracy": "o"}
+    ordered = sorted((time_ms, names.get(kind, "")) for kind, _, time_ms in samples)
+    return "".join(mark for _, mark in ordered)

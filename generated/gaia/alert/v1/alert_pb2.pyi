@@ -31,7 +31,7 @@ class _SeverityEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Severity.Val
     SEVERITY_UNSPECIFIED: _Severity.ValueType  # 0
     """Not set; never returned."""
     SEVERITY_LOW: _Severity.ValueType  # 1
-    """Listed, but never pushed."""
+    """Does not put the student on the teacher's list, and is never pushed."""
     SEVERITY_MEDIUM: _Severity.ValueType  # 2
     """Worth a look."""
     SEVERITY_HIGH: _Severity.ValueType  # 3
@@ -45,7 +45,7 @@ class Severity(_Severity, metaclass=_SeverityEnumTypeWrapper):
 SEVERITY_UNSPECIFIED: Severity.ValueType  # 0
 """Not set; never returned."""
 SEVERITY_LOW: Severity.ValueType  # 1
-"""Listed, but never pushed."""
+"""Does not put the student on the teacher's list, and is never pushed."""
 SEVERITY_MEDIUM: Severity.ValueType  # 2
 """Worth a look."""
 SEVERITY_HIGH: Severity.ValueType  # 3
@@ -119,7 +119,7 @@ class _AlertChangeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AlertChan
     ALERT_CHANGE_RECURRED: _AlertChange.ValueType  # 11
     """An operational alert happened again."""
     ALERT_CHANGE_UPDATED: _AlertChange.ValueType  # 12
-    """Another pattern replaced the old one, with the same severity; never pushed."""
+    """The pattern or the confidence changed, with the same severity; never pushed."""
 
 class AlertChange(_AlertChange, metaclass=_AlertChangeEnumTypeWrapper):
     """AlertChange says what an event changed."""
@@ -151,7 +151,7 @@ ALERT_CHANGE_PUSHED: AlertChange.ValueType  # 10
 ALERT_CHANGE_RECURRED: AlertChange.ValueType  # 11
 """An operational alert happened again."""
 ALERT_CHANGE_UPDATED: AlertChange.ValueType  # 12
-"""Another pattern replaced the old one, with the same severity; never pushed."""
+"""The pattern or the confidence changed, with the same severity; never pushed."""
 Global___AlertChange: _TypeAlias = AlertChange  # noqa: Y015
 
 class _AlertKind:
@@ -300,7 +300,7 @@ class Alert(_message.Message):
     resolved_at_ms: _builtins.int
     """Time at which it was resolved, in milliseconds; 0 while it is open."""
     pushed: _builtins.bool
-    """Whether it was pushed to teachers; otherwise it is only listed."""
+    """Whether it was pushed to teachers."""
     last_sequence: _builtins.int
     """Sequence of its newest event."""
     resolved_by: _builtins.str
@@ -396,7 +396,7 @@ class AlertEvent(_message.Message):
     applied_index: _builtins.int
     """Index of the log entry that made the change."""
     pushed: _builtins.bool
-    """Whether to notify teachers now; otherwise the change is only listed. A used-up push budget, a
+    """Whether to notify teachers now; otherwise the change is only shown. A used-up push budget, a
     snooze or an acknowledgement prevents a push.
     """
     @_builtins.property
@@ -439,7 +439,9 @@ class AlertFilter(_message.Message):
     teacher_id: _builtins.str
     """Only alerts of the classrooms of this teacher."""
     min_severity: Global___Severity.ValueType
-    """Only alerts at least this severe."""
+    """Only alerts at least this severe. A stream also sends the events by which such an alert falls
+    below that and ends.
+    """
     timeline_id: _builtins.str
     """Only alerts of this timeline; empty selects live alerts only."""
     kind: Global___AlertKind.ValueType

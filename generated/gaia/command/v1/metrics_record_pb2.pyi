@@ -503,6 +503,7 @@ class AlertEventRecord(_message.Message):
     SEVERITY_FIELD_NUMBER: _builtins.int
     ALERT_FIELD_NUMBER: _builtins.int
     PUSHED_FIELD_NUMBER: _builtins.int
+    PEAK_FIELD_NUMBER: _builtins.int
     change: _builtins.int
     """gaia.alert.v1.AlertChange."""
     applied_index: _builtins.int
@@ -521,6 +522,8 @@ class AlertEventRecord(_message.Message):
     """The serialized gaia.alert.v1.Alert after it."""
     pushed: _builtins.bool
     """Whether it was a push."""
+    peak: _builtins.int
+    """gaia.alert.v1.Severity. If set, filters by severity use it, so that they see an alert end."""
     def __init__(
         self,
         *,
@@ -533,10 +536,11 @@ class AlertEventRecord(_message.Message):
         severity: _builtins.int = ...,
         alert: _builtins.bytes = ...,
         pushed: _builtins.bool = ...,
+        peak: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_number", b"alert_number", "applied_index", b"applied_index", "change", b"change", "classroom_id", b"classroom_id", "pushed", b"pushed", "severity", b"severity", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert", b"alert", "alert_number", b"alert_number", "applied_index", b"applied_index", "change", b"change", "classroom_id", b"classroom_id", "peak", b"peak", "pushed", b"pushed", "severity", b"severity", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -654,6 +658,7 @@ class EpisodeRecord(_message.Message):
     DUE_MS_FIELD_NUMBER: _builtins.int
     MIXED_FIELD_NUMBER: _builtins.int
     PEAK_FIELD_NUMBER: _builtins.int
+    DISMISSED_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number of its alert."""
     timeline_id: _builtins.str
@@ -678,6 +683,8 @@ class EpisodeRecord(_message.Message):
     """Whether it became mixed_struggle, one severity above its own."""
     peak: _builtins.int
     """gaia.alert.v1.Severity, the highest that its alert had."""
+    dismissed: _builtins.bool
+    """Whether a teacher closed it, and no new trouble has come since."""
     def __init__(
         self,
         *,
@@ -693,10 +700,11 @@ class EpisodeRecord(_message.Message):
         due_ms: _builtins.int = ...,
         mixed: _builtins.bool = ...,
         peak: _builtins.int = ...,
+        dismissed: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "closed_ms", b"closed_ms", "due_ms", b"due_ms", "hold_until_ms", b"hold_until_ms", "mixed", b"mixed", "number", b"number", "opened_ms", b"opened_ms", "pattern_group", b"pattern_group", "peak", b"peak", "severity", b"severity", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "closed_ms", b"closed_ms", "dismissed", b"dismissed", "due_ms", b"due_ms", "hold_until_ms", b"hold_until_ms", "mixed", b"mixed", "number", b"number", "opened_ms", b"opened_ms", "pattern_group", b"pattern_group", "peak", b"peak", "severity", b"severity", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -713,6 +721,8 @@ class StruggleRecord(_message.Message):
     APP_NAME_FIELD_NUMBER: _builtins.int
     MACHINE_FIELD_NUMBER: _builtins.int
     DUE_MS_FIELD_NUMBER: _builtins.int
+    FLOOR_FIELD_NUMBER: _builtins.int
+    FLOOR_MS_FIELD_NUMBER: _builtins.int
     timeline_id: _builtins.str
     """Timeline; empty for live metrics."""
     student_id: _builtins.str
@@ -721,6 +731,10 @@ class StruggleRecord(_message.Message):
     """The app."""
     due_ms: _builtins.int
     """Time of the next evaluation."""
+    floor: _builtins.int
+    """gaia.alert.v1.Severity, the lowest that the alert may have; 0 unless the student is failing."""
+    floor_ms: _builtins.int
+    """Last time at which the student's answers gave that severity."""
     @_builtins.property
     def machine(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """The fields of the machine, in the order of struggle_machine.py."""
@@ -733,10 +747,12 @@ class StruggleRecord(_message.Message):
         app_name: _builtins.str = ...,
         machine: _abc.Iterable[_builtins.int] | None = ...,
         due_ms: _builtins.int = ...,
+        floor: _builtins.int = ...,
+        floor_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "due_ms", b"due_ms", "machine", b"machine", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "due_ms", b"due_ms", "floor", b"floor", "floor_ms", b"floor_ms", "machine", b"machine", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -44,6 +44,35 @@ async def request_for_help(user):
 
 
 @scenario
+async def failing_student(user):
+    """Her errors are low among right answers, high in a row, and new trouble after a dismissal."""
+    name, client, alerts = user.name, user.client, user.client.alerts
+
+    async def answer(marks):
+        for mark in marks:
+            buffer.record({"x": "error", "o": "correct"}[mark])
+            await asyncio.sleep(0.003)
+        await buffer.flush(timeout=300)
+
+    async def severities():
+        found = (await user.raw.call("ListAlerts", filter={"student_id": name})).alerts
+        return {each.alert_id: each.severity for each in found if not each.resolved_at_ms}
+
+    buffer = client.metrics.buffer(student_id=name, app_name="drill", classroom_id=name)
+    with user.same_day(), user.lease(50):
+        async with buffer:
+            await answer("ooooooxoxoxo")
+            same(list((await severities()).values()), [alert_pb2.SEVERITY_LOW])
+            for _ in range(2):
+                await user.pause(1)
+                await answer("oxxxxx")
+                [(alert_id, severity)] = (await severities()).items()
+                assert severity >= alert_pb2.SEVERITY_HIGH
+                await alerts.resolve(alert_id, teacher_id=name)
+                same(await severities(), {})
+
+
+@scenario
 async def written_answer(user):
     name = user.name
     place = name, name, "science"

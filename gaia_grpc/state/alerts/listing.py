@@ -1,0 +1,114 @@
+"""Decides who is listed, by right and wrong answers together (feature level 29).
+
+A student is *listed* while she has an open alert of at least MEDIUM. detector/failing.py has the
+rule. It applies to apps that have sent a right answer, while `alert.weigh_answers` is on:
+
+- A failing student has a floor under the model's severity (model.py). So she gets an alert without
+  a pattern too, and keeps it if she gives up. Only a new error or hint sets a floor.
+- A pattern that right answers outweigh is LOW, or becomes LOW when they arrive.
+- After a teacher has closed an alert, only later answers count, for the length of the cooldown.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from gaia_grpc.state.alerts.episode_alerts import ALL_GROUPS, EpisodeAlerts
+from gaia_grpc.state.alerts.episode_store import Episode
+from gaia_grpc.state.alerts.model import ModelSeverities
+from gaia_grpc.state.detector.answers import HINT_TYPES
+from gaia_grpc.state.detector.channels import ACCURACY_TYPE, ERROR_TYPES
+from gaia_grpc.state.detector.error_patterns import Finding
+from gaia_grpc.state.detector.failing import Verdict
+from gaia_grpc.state.detector.patterns import GROUPS, MIXED_STRUGGLE, Touched, span_of
+from gaia_grpc.state.detector.severity import LOW, MEDIUM
+from gaia_grpc.state.windows.student_window import StudentWindow
+from gaia_grpc.state.windows.timelines import Key, Timeline
+
+TROUBLE_TYPES: Final = (*ERROR_TYPES, ACCURACY_TYPE, *HINT_TYPES)
+
+
+class Listing:
+    """Applies the rule to batches and to open alerts. episodes.py writes the alerts."""
+
+    def __init__(self, model: ModelSeverities, alerts: EpisodeAlerts) -> None:
+        self._model = model
+        self._alerts = alerts
+
+    def weigh(
+        self,
+        timeline: Timeline,
+        key: Key,
+        window: StudentWindow,
+        touched: Touched,
+        findings: Sequence[Finding],
+    ) -> Sequence[Finding]:
+        """Updates the student's floor after a batch; returns the findings, lowered if need be."""
+        rule, timeline_id, now_ms = self._model.rule, timeline.timeline_id, timeline.clock_ms
+        span = span_of(touched, TROUBLE_TYPES) if rule.is_on else None
+        if span is None and not (findings and rule.is_on):
+            return findings
+        new_ms = span[0] if span else None
+        verdict = rule.judge(window, now_ms, new_ms=new_ms)
+        if verdict.severity < MEDIUM and not findings:
+            return findings
+        is_weighed = self._model.weighs(timeline_id, key[1])
+        dismissed = self._dismissed(timeline_id, key)
+        if dismissed:
+            after_ms = max([each.closed_ms for each in dismissed])
+            is_new = rule.judge(window, now_ms, new_ms=new_ms, after_ms=after_ms).severity
+            peak = max([each.peak for each in dismissed])
+            if not is_new and not _is_worse(findings, verdict, peak):
+                return [_lowered(each) for each in findings] if is_weighed else findings
+            for episode in dismissed:
+                self._alerts.end_dismissal(episode)
+        if span is not None and verdict.severity:
+            self._model.raise_floor(timeline, key, verdict.severity)
+        if not is_weighed or self._model.floor(timeline_id, key):
+            return findings
+        return [_lowered(each) if verdict.outweighs(each.group) else each for each in findings]
+
+    def _dismissed(self, timeline_id: str, key: Key) -> list[Episode]:
+        found = [self._alerts.episodes.get((timeline_id, *key, group)) for group in ALL_GROUPS]
+        return [each for each in found if each is not None and each.dismissed]
+
+    def is_failing(self, timeline_id: str, key: Key) -> bool:
+        """Returns whether a student must be listed, also during a cooldown."""
+        return bool(self._model.floor(timeline_id, key)) and self._model.weighs(timeline_id, key[1])
+
+    def is_outweighed(self, timeline: Timeline, key: Key, window: StudentWindow) -> bool:
+        """Returns whether two patterns together must not list a student either."""
+        timeline_id = timeline.timeline_id
+        if not self._may_lower(timeline_id, key):
+            return False
+        return bool(self._dismissed(timeline_id, key)) or self._model.rule.judge(
+            window, timeline.clock_ms
+        ).outweighs(MIXED_STRUGGLE)
+
+    def outweighed(
+        self, timeline_id: str, key: Key, window: StudentWindow, now_ms: int
+    ) -> list[Episode]:
+        """Returns the open episodes of patterns that list a student and should be LOW."""
+        standing = self._alerts.episodes.open_among(timeline_id, key, GROUPS)
+        serious = [each for each in standing if self._alerts.severity(each) >= MEDIUM]
+        if not serious or not self._may_lower(timeline_id, key):
+            return []
+        verdict = self._model.rule.judge(window, now_ms)
+        return [each for each in serious if verdict.outweighs(each.key[3])]
+
+    def _may_lower(self, timeline_id: str, key: Key) -> bool:
+        return self._model.weighs(timeline_id, key[1]) and not self._model.floor(timeline_id, key)
+
+
+def _lowered(finding: Finding) -> Finding:
+    return replace(finding, severity=LOW)
+
+
+def _is_worse(findings: Sequence[Finding], verdict: Verdict, severity: int) -> bool:
+    """Returns whether a finding that is not outweighed exceeds a severity, and would list."""
+    return any(
+        each.severity > max(severity, LOW) and not verdict.outweighs(each.group)
+        for each in findings
+    )
