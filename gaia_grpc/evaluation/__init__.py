@@ -11,6 +11,9 @@
     live_window.py      T2 and T3: the live window, and the alerts in it
     replayed.py         T2: the same logs through a running cluster
     typing_honesty.py   T4: typing alone says nothing
+    recorded_classes.py T6: the same logs as classes, through the state machine
+    teacher_list.py     T6: scores the list and the pushes, beside a simple rule
+    list_report.py      T6: its tables and targets
     scores.py           scores of predictors, with intervals
     report.py           tables and plots of the report
     grader.py           `make fit-grader`: the weights of the embedded grader

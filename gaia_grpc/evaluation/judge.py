@@ -1,4 +1,4 @@
-"""`make evaluate`: runs the tests T1 to T5 and writes the report; 1 if a target is missed.
+"""`make evaluate`: runs the tests T1 to T6 and writes the report; 1 if a target is missed.
 
 | test | data | target |
 |---|---|---|
@@ -7,6 +7,7 @@
 | T3 | alerts in T2 | at most 1 an hour, precision .30 and twice the base rate |
 | T4 | SWELL, Freihaut: typing alone | at most .2 pushes an hour, Brier of the base rate + .01 |
 | T5 | properties, generated | all hold |
+| T6 | recorded classes: the teacher's list and pushes | list_report.py |
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ import numpy as np
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.classroom.recordings import Recording
-from gaia_grpc.evaluation import replayed, typing_honesty, wheel_spinning
+from gaia_grpc.evaluation import list_report, replayed, typing_honesty, wheel_spinning
 from gaia_grpc.evaluation.live_window import (
     LEAST_STRUGGLES,
     AlarmScore,
@@ -92,6 +93,9 @@ def run(data: Path, folder: Path, *, with_cluster: bool) -> int:
     _replay(report, apps, judged, with_cluster=with_cluster)
     _honesty(report, data)
     _properties(report)
+    texts, targets = list_report.judge(apps)
+    report.say(*texts)
+    report.targets += targets
     path = report.write()
     print()
     for each in report.targets:

@@ -58,10 +58,9 @@ class OfflineState:
         while self.machine.next_due_ms() == AT_ONCE_MS:
             self.apply(command_pb2.Command(advance_time=command_pb2.AdvanceTime()))
 
-    def alert_events(self, timeline_id: str) -> list[alert_pb2.AlertEvent]:
-        """All alert events of a timeline that are retained."""
+    def alert_events(self, timeline_id: str, after: int = 0) -> list[alert_pb2.AlertEvent]:
+        """The retained alert events of a timeline whose sequence is higher than `after`."""
         events: list[alert_pb2.AlertEvent] = []
-        after = 0
         while True:
             wanted = query_pb2.AlertEventsQuery(
                 filter=alert_pb2.AlertFilter(timeline_id=timeline_id),

@@ -34,6 +34,10 @@ def test_the_report_says_which_targets_are_met(command, tmp_path, monkeypatch):
     report = (folder / "report.md").read_text()
     assert f"{len(missed)} of {len(met) + len(missed)} targets are missed" in report
     assert re.search(r"T3 \| precision, tutor \| [^|]+ \| 1\.000 ", report)
+    # The weak half is always listed, and nobody else is.
+    assert re.search(r"\| algebra \| 0\.500 \| 0\.4\d\d \(\S+\) \| 1\.000 ", report)
+    assert met["T6  listings that are right"] == "1.000"
+    assert "T6  students listed" in missed
     assert "| 3 | 30 | 0.333 |" in report
     assert f"| tutor | {STUDENTS} |" in report
     assert "for a score: fractions, geography, rotation, statistics, vocabulary." in report
