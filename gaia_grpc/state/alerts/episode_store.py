@@ -101,6 +101,10 @@ class Episodes:
             default=0,
         )
 
+    def has_student(self, timeline_id: str, student_id: str) -> bool:
+        """Returns whether a student has any episode on a timeline."""
+        return (timeline_id, student_id) in self._by_student
+
     def of_student(self, timeline_id: str, student_id: str) -> list[Episode]:
         """All episodes of a student on a timeline, by number."""
         found = self._by_student.get((timeline_id, student_id), {})

@@ -34,6 +34,7 @@ from gaia_grpc.state.detector.error_patterns import (
     Finding,
     find_errors,
 )
+from gaia_grpc.state.detector.failing import first_trouble_ms
 from gaia_grpc.state.detector.features import WINDOW_MS
 from gaia_grpc.state.detector.patterns import (
     EXCESSIVE_CORRECTIONS,
@@ -93,18 +94,20 @@ class AlertEpisodes:
         timeline_id = timeline.timeline_id
         has_news = self._model.note(timeline_id, key[1], touched)
         findings = find_patterns(window, touched, self._limits)
-        if not has_news and not findings:
-            return
-        floor = self._model.floor(timeline_id, key)
-        is_worse = False
-        for finding in self._listing.weigh(timeline, key, window, touched, findings):
-            is_worse |= self._apply_finding(timeline, key, window, finding)
-        if is_worse and not self._listing.is_outweighed(timeline, key, window):
-            self._raise_mixed(timeline, key, window)
-        if has_news:
+        trouble_ms = first_trouble_ms(window, touched) if has_news else None
+        at_once = False
+        if findings or trouble_ms is not None:
+            floor = self._model.floor(timeline_id, key)
+            is_worse = False
+            for finding in self._listing.weigh(timeline, key, window, trouble_ms, findings):
+                is_worse |= self._apply_finding(timeline, key, window, finding)
+            if is_worse and not self._listing.is_outweighed(timeline, key, window):
+                self._raise_mixed(timeline, key, window)
             has_risen = self._model.floor(timeline_id, key) > floor
             at_once = has_risen and self._model.weighs(timeline_id, key[1])
-            self._lower_outweighed(timeline, key, window)
+        if has_news:
+            if self._alerts.episodes.has_student(timeline_id, key[0]):
+                self._lower_outweighed(timeline, key, window)
             self._model.evaluate(timeline, key, window, at_once=at_once)
 
     def _lower_outweighed(self, timeline: Timeline, key: Key, window: StudentWindow) -> None:

@@ -13,21 +13,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Final
 
 from gaia_grpc.state.alerts.episode_alerts import ALL_GROUPS, EpisodeAlerts
 from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.model import ModelSeverities
-from gaia_grpc.state.detector.answers import HINT_TYPES
-from gaia_grpc.state.detector.channels import ACCURACY_TYPE, ERROR_TYPES
 from gaia_grpc.state.detector.error_patterns import Finding
 from gaia_grpc.state.detector.failing import Verdict
-from gaia_grpc.state.detector.patterns import GROUPS, MIXED_STRUGGLE, Touched, span_of
+from gaia_grpc.state.detector.patterns import GROUPS, MIXED_STRUGGLE
 from gaia_grpc.state.detector.severity import LOW, MEDIUM
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline
-
-TROUBLE_TYPES: Final = (*ERROR_TYPES, ACCURACY_TYPE, *HINT_TYPES)
 
 
 class Listing:
@@ -42,15 +37,16 @@ class Listing:
         timeline: Timeline,
         key: Key,
         window: StudentWindow,
-        touched: Touched,
+        new_ms: int | None,
         findings: Sequence[Finding],
     ) -> Sequence[Finding]:
-        """Updates the student's floor after a batch; returns the findings, lowered if need be."""
+        """Updates the student's floor after a batch; returns the findings, lowered if need be.
+
+        `new_ms` is the time of the batch's first error or hint.
+        """
         rule, timeline_id, now_ms = self._model.rule, timeline.timeline_id, timeline.clock_ms
-        span = span_of(touched, TROUBLE_TYPES) if rule.is_on else None
-        if span is None and not (findings and rule.is_on):
+        if not rule.is_on:
             return findings
-        new_ms = span[0] if span else None
         verdict = rule.judge(window, now_ms, new_ms=new_ms)
         if verdict.severity < MEDIUM and not findings:
             return findings
@@ -64,7 +60,7 @@ class Listing:
                 return [_lowered(each) for each in findings] if is_weighed else findings
             for episode in dismissed:
                 self._alerts.end_dismissal(episode)
-        if span is not None and verdict.severity:
+        if new_ms is not None and verdict.severity:
             self._model.raise_floor(timeline, key, verdict.severity)
         if not is_weighed or self._model.floor(timeline_id, key):
             return findings

@@ -13,12 +13,15 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from gaia_grpc.state.base.settings import Settings
-from gaia_grpc.state.detector.answers import WINDOW_MS, longest_run, read_answers
+from gaia_grpc.state.detector.answers import HINT_TYPES, WINDOW_MS, longest_run, read_answers
 from gaia_grpc.state.detector.app_rate import BAD_RATE
-from gaia_grpc.state.detector.patterns import PERFORMANCE_GROUP
+from gaia_grpc.state.detector.channels import ACCURACY_TYPE, ERROR_TYPES, accuracy_micro
+from gaia_grpc.state.detector.patterns import PERFORMANCE_GROUP, Touched
 from gaia_grpc.state.detector.severity import HIGH, IDLE, MEDIUM
+from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
 
+TROUBLE_TYPES: Final = frozenset((*ERROR_TYPES, *HINT_TYPES, ACCURACY_TYPE))
 OUTWEIGHING_ANSWERS: Final = 5
 """Fewer right answers say too little to lower a pattern."""
 OUTWEIGHING_ACCURACIES: Final = 10
@@ -40,6 +43,29 @@ class Verdict(NamedTuple):
         """Returns whether the right answers make a pattern of this group LOW."""
         enough = OUTWEIGHING_ACCURACIES if group == PERFORMANCE_GROUP else OUTWEIGHING_ANSWERS
         return not self.severity and not self.is_mostly_wrong and self.right >= enough
+
+
+def first_trouble_ms(window: StudentWindow, touched: Touched) -> int | None:
+    """Returns the time from which a batch has errors, hints or wrong accuracies; None without."""
+    found = None
+    for name, from_ms, to_ms in touched:
+        if name not in TROUBLE_TYPES:
+            continue
+        if name != ACCURACY_TYPE or _has_wrong_accuracy(window, from_ms, to_ms):
+            found = from_ms if found is None else min(found, from_ms)
+    return found
+
+
+def _has_wrong_accuracy(window: StudentWindow, from_ms: int, to_ms: int) -> bool:
+    for series, first, last in window.ranges((ACCURACY_TYPE,), from_ms - 1, to_ms):
+        values = series.values[first:last]
+        lowest = min(values)
+        if lowest <= MICRO < max(values):
+            # Shares and percentages are mixed, so the lowest value need not be the worst.
+            lowest = min(values, key=accuracy_micro)
+        if 2 * accuracy_micro(lowest) <= MICRO:
+            return True
+    return False
 
 
 class FailingRule:

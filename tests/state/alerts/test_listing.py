@@ -165,6 +165,17 @@ def test_a_student_who_gives_up_stays_listed_until_her_errors_leave_the_window(r
     check_restored(lesson.entries, 8)
 
 
+@pytest.mark.parametrize(
+    "values", [[0, 0.4, 0, 0.5, 0], [10, 40, 20, 50, 30], [0, 0, 0, 0, 40, 0.9]]
+)
+def test_five_low_accuracies_are_a_run(values):
+    lesson = known_app()
+    answer(lesson, "o" * 30)
+    lesson.advance(100_000)
+    lesson.publish([("accuracy", each, lesson.now_ms - 9 + at) for at, each in enumerate(values)])
+    assert severity(lesson) == HIGH
+
+
 def test_time_alone_lists_nobody():
     lesson = known_app()
     answer(lesson, "o" * 20)
