@@ -230,16 +230,21 @@ class AlertsApi:
         *,
         teacher_id: str,
         seconds: Seconds,
+        answers_until_ms: int = 0,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> alert_pb2.SnoozeAlertResponse:
-        """Mutes an alert for at most a day. If it is still open then, teachers get it again."""
+        """Mutes an alert for at most a day. If it is still open then, teachers get it again.
+
+        It leaves a request for help after `answers_until_ms` as it is; 0 answers all.
+        """
         return await self._connection.call(
             lambda peer: peer.alerts.SnoozeAlert,
             alert_pb2.SnoozeAlertRequest(
                 alert_id=alert_id,
                 teacher_id=teacher_id,
                 duration=duration(seconds),
+                answers_until_ms=answers_until_ms,
                 request_id=request_id,
             ),
             timeout=timeout,
@@ -251,16 +256,21 @@ class AlertsApi:
         *,
         teacher_id: str,
         note: str = "",
+        answers_until_ms: int = 0,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> alert_pb2.ResolveAlertResponse:
-        """Closes an alert."""
+        """Closes an alert.
+
+        It leaves a request for help after `answers_until_ms` as it is; 0 answers all.
+        """
         return await self._connection.call(
             lambda peer: peer.alerts.ResolveAlert,
             alert_pb2.ResolveAlertRequest(
                 alert_id=alert_id,
                 teacher_id=teacher_id,
                 note=clean_text(note),
+                answers_until_ms=answers_until_ms,
                 request_id=request_id,
             ),
             timeout=timeout,
@@ -276,6 +286,7 @@ class AlertsApi:
         note: str = "",
         app_name: str = "",
         timeline_id: str = "",
+        answers_until_ms: int = 0,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> alert_pb2.RecordInterventionResponse:
@@ -289,6 +300,7 @@ class AlertsApi:
             note: for people.
             app_name: the app that it was about, if no alert names one.
             timeline_id: its timeline, if no alert names one.
+            answers_until_ms: a request for help after this time stays open; 0 answers all.
             request_id: makes a repeated call of yours safe; the SDK's own retries always are.
             timeout: seconds for the whole call.
         """
@@ -302,6 +314,7 @@ class AlertsApi:
                 note=clean_text(note),
                 app_name=app_name,
                 timeline_id=timeline_id,
+                answers_until_ms=answers_until_ms,
                 request_id=request_id,
             ),
             timeout=timeout,

@@ -95,6 +95,7 @@ async def _snooze(client: Client, visitor: Visitor, request: Request) -> dict[st
         request.text("alert_id", required=True),
         teacher_id=_teacher(visitor, request),
         seconds=request.number("seconds", SNOOZE_S),
+        answers_until_ms=request.time_ms("answers_until_ms"),
         request_id=request.text("request_id"),
     )
     return {"alert": plain(answer.alert)}
@@ -105,6 +106,7 @@ async def _resolve(client: Client, visitor: Visitor, request: Request) -> dict[s
         request.text("alert_id", required=True),
         teacher_id=_teacher(visitor, request),
         note=request.text("note", longest=MAX_TEXT),
+        answers_until_ms=request.time_ms("answers_until_ms"),
         request_id=request.text("request_id"),
     )
     return {"alert": plain(answer.alert)}
@@ -118,6 +120,7 @@ async def _intervene(client: Client, visitor: Visitor, request: Request) -> dict
         alert_id=request.text("alert_id"),
         note=request.text("note", longest=MAX_TEXT),
         app_name=request.text("app_name"),
+        answers_until_ms=request.time_ms("answers_until_ms"),
         request_id=request.text("request_id"),
     )
     return {"intervention": plain(answer.intervention)}

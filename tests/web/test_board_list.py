@@ -6,7 +6,7 @@ import pytest
 
 pytest.importorskip("playwright.async_api")
 
-from gaia.alert.v1.alert_pb2 import ALERT_STATE_ACKNOWLEDGED, ALERT_STATE_RESOLVED
+from gaia.alert.v1.alert_pb2 import ALERT_STATE_ACKNOWLEDGED
 from playwright.async_api import expect
 
 from tests.web.browser import check_access, visit
@@ -41,6 +41,10 @@ async def send_note(page):
 
 async def states_of(site, classroom):
     return [each.state async for each in site.client.alerts.list(classroom_id=classroom)]
+
+
+async def has_visit(site, classroom):
+    return bool([each async for each in site.client.alerts.interventions(classroom_id=classroom)])
 
 
 async def test_many_names_stay_in_reach_and_one_explanation_is_one_note(site):
@@ -87,8 +91,8 @@ async def test_a_request_outlasts_the_note_of_an_earlier_visit(site):
         await expect(asked).to_have_text("abe")
         await press(page, "Explained")
         await send_note(page)
-        await until(lambda: has_alert_in(ALERT_STATE_RESOLVED))
-        # Alerts arrive in order, so the page then knows that the request is closed.
+        await until(lambda: has_visit(site, "again"))
+        await page.reload()
         await work(site.client, "bo", "again", "help")
         await expect(asked).to_have_text(["abe", "bo"])
 
@@ -97,6 +101,21 @@ async def test_a_request_outlasts_the_note_of_an_earlier_visit(site):
         await send_note(page)
         await expect(page.locator(".seat.seen")).to_contain_text("abe")
         await expect(asked).to_have_text(["bo"])
+
+
+@pytest.mark.parametrize("action", ["Later", "No need"])
+async def test_a_request_outlasts_an_action_that_was_not_sent_yet(site, action):
+    classroom = action.replace(" ", "-")
+    student = f"{classroom}-1"
+    await put_class(site, classroom, student)
+    await work(site.client, student, classroom, "help")
+    async with board(site, classroom) as kim:
+        await press(kim.page, action)
+        await work(site.client, student, classroom, "help")
+        await expect(kim.page.locator(".visit")).to_have_count(1)
+        await expect(kim.page.locator(".visit")).to_have_count(0, timeout=15_000)
+        await kim.page.reload()
+        await expect(kim.page.locator(".next .asked h2")).to_have_text(student)
 
 
 async def test_a_student_who_comes_late_can_ask(site):

@@ -144,13 +144,6 @@ async def test_an_action_hides_only_what_came_before_it(page, action, hidden_as,
     assert (await read(page, [], [opened], **{action: opened_ms - 1}))["state"] == state
 
 
-@pytest.mark.parametrize(("mute", "state"), [(TAKEN, "with"), ({"muted_ms": 270_000}, "later")])
-async def test_a_repeated_request_ends_the_mute_of_its_alert(page, mute, state):
-    muted = [alert("HIGH", pattern="asked_for_help", **mute)]  # 30 s ago
-    assert (await read(page, [measured("help", 31_000)], muted))["state"] == state
-    assert (await read(page, [measured("help", 29_000)], muted))["state"] == "asked"
-
-
 async def test_only_a_request_sends_a_second_teacher(page):
     taken = alert("HIGH", **TAKEN)
     assert (await read(page, [], [taken, alert("HIGH")]))["state"] == "with"

@@ -17,11 +17,12 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
-from typing import Final
+from typing import Final, TypeAlias
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2, metrics_record_pb2, query_pb2
 
+from gaia_grpc.state.alerts.help_requests import HelpRequests
 from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.queries import newest_first
@@ -44,6 +45,9 @@ KINDS: Final = (
     "help", "encouragement", "feedback", "reassign", "referral", "guidance", "technical_help",
 )  # fmt: skip
 MAX_NOTE_CHARACTERS: Final = 4_096
+
+VisitRecorder: TypeAlias = Callable[[alert_pb2.Intervention, Collection[int]], None]
+"""Gets an intervention, and the numbers of the later requests for help that it leaves open."""
 
 
 @dataclass(slots=True)
@@ -72,6 +76,7 @@ class Interventions:
         notifier: AlertNotifier,
         timers: TimelineTimers,
         model: ModelSeverities,
+        requests: HelpRequests,
     ) -> None:
         self._context = context
         self._timelines = timelines
@@ -79,6 +84,7 @@ class Interventions:
         self._notifier = notifier
         self._timers = timers
         self._model = model
+        self._requests = requests
         self._records: dict[int, Record] = {}
         self.last_number = 0
         self._numbers: list[int] = []
@@ -86,7 +92,7 @@ class Interventions:
         self._pending: dict[str, dict[int, None]] = {}
         """By timeline: interventions whose window after is not over."""
         self._frozen = FrozenInOrder(self._records, _encode)
-        self.recorder: Callable[[alert_pb2.Intervention], None] = lambda visit: None
+        self.recorder: VisitRecorder = lambda visit, later: None
         """Called with each new live intervention."""
         timers.register(TIMER, self._due)
         self.queries: Mapping[str, QueryHandler] = {"list_interventions": self.list_page}
@@ -102,7 +108,7 @@ class Interventions:
     # --- commands
 
     def record(self, body: command_pb2.RecordIntervention) -> command_pb2.CommandResult:
-        """Stores a teacher's action."""
+        """Stores a teacher's action, which also answers the student's requests for help."""
         for field, value in (("student_id", body.student_id), ("teacher_id", body.teacher_id)):
             if not value:
                 raise invalid(field, f"{field} is empty")
@@ -131,10 +137,13 @@ class Interventions:
         self._keep(number, found)
         self._set_due(number, found)
         self._drop()
-        if record is not None and alert is not None:
+        until_ms = body.answers_until_ms
+        later = self._requests.later_than(found.student_id, found.timeline_id, until_ms)
+        if record is not None and alert is not None and record.number not in later:
             self._acknowledge(record, alert, body.teacher_id)
         if not found.timeline_id:
-            self.recorder(found)
+            self.recorder(found, later)
+        self._requests.end_by_visit(found, until_ms)
         return command_pb2.CommandResult(intervention=found)
 
     def _acknowledge(self, record: AlertRecord, alert: alert_pb2.Alert, teacher_id: str) -> None:

@@ -7,7 +7,7 @@ machine's timers (live) and from `advance_timeline` (replays).
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2
@@ -18,7 +18,7 @@ from gaia_grpc.state.alerts.episode_alerts import EpisodeAlerts
 from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.episodes import AlertEpisodes
 from gaia_grpc.state.alerts.help_requests import HelpRequests
-from gaia_grpc.state.alerts.interventions import Interventions
+from gaia_grpc.state.alerts.interventions import Interventions, VisitRecorder
 from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.operational import OperationalAlerts
@@ -64,7 +64,7 @@ class AlertsTable:
         )
         self.wrong_answers = WrongAnswers(context, timelines, self._model, self._episode_alerts)
         self._interventions = Interventions(
-            context, timelines, self._store, self._notifier, self._timers, self._model
+            context, timelines, self._store, self._notifier, self._timers, self._model, self._help
         )
         self.operational = OperationalAlerts(context, self._store, self._timers)
         self.retention = AlertRetention(context, self._store, self._interventions)
@@ -73,7 +73,7 @@ class AlertsTable:
             "acknowledge_alert": self.acknowledge,
             "snooze_alert": self.snooze,
             "resolve_alert": self.resolve,
-            "record_intervention": self.record_intervention,
+            "record_intervention": self._interventions.record,
             **self.operational.commands,
         }
         self.queries: Mapping[str, QueryHandler] = {
@@ -126,9 +126,7 @@ class AlertsTable:
         self._episodes.read_settings()
         self._episode_alerts.read_settings()
 
-    def record_with(
-        self, alerts: Recorder, visits: Callable[[alert_pb2.Intervention], None]
-    ) -> None:
+    def record_with(self, alerts: Recorder, visits: VisitRecorder) -> None:
         """Reports live alerts of students and interventions to the records of lessons."""
         self._store.recorder, self._interventions.recorder = alerts, visits
 
@@ -196,22 +194,19 @@ class AlertsTable:
         if not 0 < body.duration_ms <= MAX_SNOOZE_MS:
             raise invalid("duration", f"duration is not within 1 ms and {MAX_SNOOZE_MS} ms")
         record = self._store.existing_open(body.alert_id, body.teacher_id)
+        if self._help.is_later(record, body.answers_until_ms):
+            return command_pb2.CommandResult(alert=record.message())
         return command_pb2.CommandResult(alert=self._notifier.snooze(record, body.duration_ms))
 
     def resolve(self, body: command_pb2.ResolveAlert) -> command_pb2.CommandResult:
         """Closes an alert for a teacher; its quiet time begins."""
         record = self._store.existing_open(body.alert_id, body.teacher_id)
+        if self._help.is_later(record, body.answers_until_ms):
+            return command_pb2.CommandResult(alert=record.message())
         if not self.operational.resolve(record, body.teacher_id, body.note):
             self._episode_alerts.resolve(record, body.teacher_id, body.note)
+            self._help.note_answered(record, body.answers_until_ms)
         return command_pb2.CommandResult(alert=record.message())
-
-    def record_intervention(
-        self, body: command_pb2.RecordIntervention
-    ) -> command_pb2.CommandResult:
-        """Stores a teacher's action for a student, which also answers the student's requests."""
-        result = self._interventions.record(body)
-        self._help.end_by_visit(result.intervention)
-        return result
 
     def existing(self, alert_id: str) -> alert_pb2.Alert:
         """Returns the alert. Raises `Refused` (NOT_FOUND)."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from array import array
 from bisect import bisect_left
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2
@@ -306,7 +306,7 @@ class LessonTable:
                     known.end_ms = max(alert.resolved_at_ms, start_ms)
                     known.closed_by_teacher = bool(alert.resolved_by)
 
-    def _note_visit(self, visit: alert_pb2.Intervention) -> None:
+    def _note_visit(self, visit: alert_pb2.Intervention, later: Collection[int]) -> None:
         """Counts a live intervention for the lesson of its alert, or for the running one."""
         now_ms, student_id = self._context.now_ms, visit.student_id
         named = visit.classroom_id
@@ -324,7 +324,7 @@ class LessonTable:
             if lesson is None or row is None:
                 continue
             for known in row.alerts:
-                if not known.end_ms and not known.visit_ms:
+                if not known.end_ms and not known.visit_ms and known.number not in later:
                     known.visit_ms = now_ms
             if len(row.visits) < MAX_VISITS:
                 row.visits.append((now_ms, KINDS.index(visit.kind)))

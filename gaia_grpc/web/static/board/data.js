@@ -4,7 +4,6 @@ import { classAddress, inCell } from "../cell.js";
 import { merge } from "../socket.js";
 import { entryOf, stored } from "../stored.js";
 import { served } from "./names.js";
-import { isRequest } from "./students.js";
 import { hear } from "./tell.js";
 
 // Kept in this browser. The same id in another cell is another student or class.
@@ -41,7 +40,6 @@ export const wallOf = (ms) => ms + aheadMs;
 
 // On this page only.
 export const going = signal(new Map()); // student -> since when this teacher is with them
-export const closedRequests = signal(new Map()); // student -> the request for help that was closed last
 
 // Older pages stored the day as a text, which `Date` reads as its midnight.
 const awayDate = (id) => new Date(entryOf(away.value, id) ?? 0);
@@ -81,15 +79,10 @@ export function followAlerts(socket, filter, classroomIds) {
   return follow(socket, { topic: "alerts", ...filter }, (message) => {
     batch(() => {
       alerts.value = withAlerts(alerts.value, message);
-      keepClosed(message.event?.alert);
       if (message.type === "snapshot") alertsKnown.value = new Set(classroomIds);
     });
     hear(message, classOf);
   });
-}
-
-function keepClosed(alert) {
-  if (alert?.state === "ALERT_STATE_RESOLVED" && isRequest(alert)) closedRequests.value = changed(closedRequests.value, alert.studentId, alert);
 }
 
 // Returns the alerts that are not resolved after a message.

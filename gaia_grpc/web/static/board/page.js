@@ -28,7 +28,7 @@ import { columnsFor, placeSeats, Room } from "./room.js";
 import { planOf, sharePlan } from "./seats.js";
 import { endedLesson, findSilence, findStill, isIn, NEEDS, readStudents, timeOfRecord } from "./students.js";
 import { isMuted, useSound, useWakeLock } from "./tell.js";
-import { closedByNotes, sending, sendNote, trouble, unsentTimes } from "./visits.js";
+import { sending, sendNote, trouble, unsentTimes } from "./visits.js";
 import { WhoAreYou } from "./who.js";
 
 const LOST_MS = 10000; // shorter breaks are no news
@@ -133,7 +133,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
 }
 
 function read(classroomId, standingOf) {
-  const { classroom, aggregates, lessons, visits, record } = room.value;
+  const { classroom, aggregates, lessons, visits } = room.value;
   const byStudent = groupBy(aggregates.values(), "studentId");
   const ids = [...new Set([...(classroom?.studentIds ?? []), ...byStudent.keys(), ...Object.keys(lessons)])].sort(byNumber);
   // The ids of an own class are random.
@@ -145,7 +145,6 @@ function read(classroomId, standingOf) {
     away: new Map(ids.filter(isAway).map((id) => [id, awaySince(id)])),
     going: going.value,
     sending: unsentTimes(),
-    overtaken: record.lesson?.state === "LESSON_STATE_ENDED_BY_TEACHER" ? null : closedByNotes(classroomId, time.value),
   };
   return readStudents(ids, records, own, time.value);
 }

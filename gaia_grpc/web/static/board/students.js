@@ -7,7 +7,6 @@ const WINDOW_MS = 5 * MINUTE_MS;
 export const QUIET_MS = 2 * MINUTE_MS;
 const HELPED_MS = 10 * MINUTE_MS;
 const MUTE_MS = 5 * MINUTE_MS; // an acknowledgement or a visit mutes an alert for so long
-const ASKED_MS = 15 * MINUTE_MS; // a request for help ends by itself after this time
 const TOGETHER_MS = 30000;
 const STEP_MS = 30000; // of the cluster's answers over time
 const STEPS = 10;
@@ -31,7 +30,7 @@ export const asksForHelp = (alert, now) => isRequest(alert) && Number(alert.mute
 // Returns the state in which an alert lists its student; a low one lists nobody.
 export const urgencyOf = (alert) => (isRequest(alert) ? "asked" : URGENCY[alert.severity]);
 
-// Returns when an alert was last news. A repeated request changes no alert, so only the metrics show it.
+// Returns when an alert was last news. Only the metrics have the time of a repeated request.
 export const newsTimeOf = (alert, { helpAt }) => Math.max(timeOfRecord(alert.createTime), isRequest(alert) ? helpAt : 0);
 
 // Adds up the windows of one student in all apps. The cluster counts the answers, and the server says
@@ -99,7 +98,7 @@ export function statisticsOf(aggregates, types, now) {
 //
 // records: { aggregates, lessons, visits, alerts } of this class, by student id, and `standingOf` if it uses GAIA's own page
 // own: what this browser knows. `me`, and by student id the times of this teacher's actions: `away`, `going`, and
-//   `sending` (noted, but not in the cluster yet). Also `overtaken`, the requests that an earlier action has closed.
+//   `sending` (noted, but not in the cluster yet).
 export function readStudents(ids, records, own, now) {
   return ids.map((id) => {
     const alerts = records.alerts.get(id) ?? [];
@@ -145,26 +144,15 @@ function visitOf({ id, alerts, visits }, own, now) {
   return joined && { who: joined.acknowledgedBy, at: mutedAt(joined) };
 }
 
-// The cluster closes all of a student's requests when a visit is noted, also one that came after the visit.
-// Returns that request as a list, until a teacher answers it.
-function overtakenRequests(student, own, now) {
-  const { alert, actedAt } = own.overtaken?.get(student.id) ?? {};
-  if (!alert || student.alerts.some(isRequest)) return [];
-  const askedAt = newsTimeOf(alert, student);
-  const isVisitedSince = timeOfRecord(student.visits[0]?.createTime) > Number(alert.resolvedAtMs);
-  return askedAt > actedAt && now - askedAt < ASKED_MS && !isVisitedSince ? [alert] : [];
-}
-
 // Returns the alerts that list a student, the most urgent first. An action hides only what came before it.
-function needsOf(student, alerts, visit, own, now) {
+function needsOf(student, visit, own, now) {
+  const { alerts } = student;
   const goingAt = own.going.get(student.id) ?? 0;
   // An "I'll go" that is never noted ends with its mute, as on the boards of the other teachers.
   const actedAt = Math.max(now - goingAt < MUTE_MS ? goingAt : 0, own.sending.get(student.id) ?? 0, own.away.get(student.id) ?? 0);
   const isAttended = visit && alerts.some((each) => each.state === "ALERT_STATE_ACKNOWLEDGED" && mutedUntil(each) > now);
   const isNeed = (alert) => {
-    const newsAt = newsTimeOf(alert, student);
-    if (!urgencyOf(alert) || newsAt <= actedAt) return false;
-    if (mutedUntil(alert) > now) return isRequest(alert) && student.helpAt > Math.max(mutedAt(alert), timeOfRecord(alert.createTime));
+    if (!urgencyOf(alert) || newsTimeOf(alert, student) <= actedAt || mutedUntil(alert) > now) return false;
     // The pauses and errors of a student who talks with a teacher are no reason to send another.
     return isRequest(alert) || !isAttended;
   };
@@ -174,10 +162,10 @@ function needsOf(student, alerts, visit, own, now) {
 
 // Besides the state it returns the open `visit`, and `newsAt`: an action now answers all up to that time.
 function stateOf(student, own, now) {
-  const alerts = [...student.alerts, ...overtakenRequests(student, own, now)];
+  const { alerts } = student;
   const visit = visitOf(student, own, now);
   const known = { visit, who: visit?.who ?? "", newsAt: Math.max(now, student.helpAt, ...alerts.map((each) => newsTimeOf(each, student))) };
-  const needs = needsOf(student, alerts, visit, own, now);
+  const needs = needsOf(student, visit, own, now);
   if (!needs.length) return { ...known, ...unlistedStateOf(student, visit, own, now) };
   const [alert] = needs;
   const risk = Math.max(...needs.map((each) => each.confidence ?? 0));

@@ -1,8 +1,8 @@
 // What a teacher does about a student: two taps for one visit. The log takes nothing back, so it is
 // sent after 5 s, or at once if something else is done.
 import { batch, signal } from "@preact/signals";
-import { addVisit, changed, closedRequests, going, isAway, me, setAway, takeAlert } from "./data.js";
-import { isRequest, newsTimeOf, timeOfRecord, urgencyOf } from "./students.js";
+import { addVisit, changed, going, isAway, me, setAway, takeAlert } from "./data.js";
+import { isRequest, newsTimeOf, urgencyOf } from "./students.js";
 
 const UNDO_MS = 5000;
 const LATER_MS = 5 * 60000;
@@ -15,8 +15,6 @@ const OVER = ["FAILED_PRECONDITION", "NOT_FOUND"]; // the alert has ended meanwh
 // Each of the `students` of a note has `actedAt`: the note answers what happened up to that time.
 export const noting = signal(null); // { students, kind, note, at, isOpen } until it is sent
 export const sending = signal([]); // the same with `sentAt`, until the cluster has answered
-// student -> { actedAt, closedAt, until }: the last note, when it closed the alerts, and the end of a "Later" after it
-const lastNotes = signal(new Map());
 export const trouble = signal(""); // why the last action was refused
 
 let timer = 0;
@@ -45,17 +43,6 @@ export const isNoting = (id) => Boolean(noting.value?.students.some((student) =>
 // Returns `actedAt` by student, for the notes that the cluster does not have yet.
 export const unsentTimes = () =>
   new Map([...sending.value, noting.value].flatMap((noted) => noted?.students ?? []).map(({ id, actedAt }) => [id, actedAt]));
-
-// Returns by student { alert, actedAt }: the request of this class that this teacher's last note has closed.
-export function closedByNotes(classroomId, now) {
-  const found = new Map();
-  for (const [id, { actedAt, closedAt, until = 0 }] of lastNotes.value) {
-    const alert = closedRequests.value.get(id);
-    const isClosedByNote = alert?.classroomId === classroomId && Number(alert.resolvedAtMs) === closedAt;
-    if (isClosedByNote && until <= now) found.set(id, { alert: { ...alert, mutedUntilMs: 0 }, actedAt });
-  }
-  return found;
-}
 
 export function go(socket, student) {
   sendNote(socket);
@@ -120,21 +107,16 @@ export async function sendNote(socket) {
 }
 
 async function send(socket, student, { kind, note: text }) {
-  const { id, actedAt } = student;
-  const answered = student.alerts.filter((alert) => newsTimeOf(alert, student) <= actedAt);
-  const remember = (fields) => (lastNotes.value = changed(lastNotes.value, id, fields));
+  const answered = student.alerts.filter((alert) => newsTimeOf(alert, student) <= student.actedAt);
+  // The student may have asked again since, which only the cluster knows for sure.
+  const until = { answers_until_ms: student.actedAt };
   if (kind === LATER) {
-    remember({ ...lastNotes.value.get(id), until: actedAt + LATER_MS });
-    await each(socket, answered, { do: "snooze", seconds: LATER_MS / 1000 });
+    await each(socket, answered, { do: "snooze", seconds: LATER_MS / 1000, ...until });
   } else if (kind === NO_NEED) {
-    const closed = await each(socket, answered, { do: "resolve" });
-    const request = closed.find((done) => done && isRequest(done.alert));
-    remember({ actedAt, closedAt: Number(request?.alert.resolvedAtMs) });
+    await each(socket, answered, { do: "resolve", ...until });
   } else {
-    const visit = await intervene(socket, student, answered, { kind, note: text });
-    if (!visit) return;
-    addVisit(visit);
-    remember({ actedAt, closedAt: timeOfRecord(visit.createTime) });
+    const visit = await intervene(socket, student, answered, { kind, note: text, ...until });
+    if (visit) addVisit(visit);
   }
 }
 

@@ -680,12 +680,17 @@ class SnoozeAlertRequest(_message.Message):
     TEACHER_ID_FIELD_NUMBER: _builtins.int
     DURATION_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    ANSWERS_UNTIL_MS_FIELD_NUMBER: _builtins.int
     alert_id: _builtins.str
     """The alert."""
     teacher_id: _builtins.str
     """The teacher."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    answers_until_ms: _builtins.int
+    """A request for help after this time of the alert's timeline stays open; 0 answers all. Ignored
+    below feature level 29.
+    """
     @_builtins.property
     def duration(self) -> _duration_pb2.Duration:
         """Length of the mute, 1 ms to 24 h."""
@@ -697,10 +702,11 @@ class SnoozeAlertRequest(_message.Message):
         teacher_id: _builtins.str = ...,
         duration: _duration_pb2.Duration | None = ...,
         request_id: _builtins.str = ...,
+        answers_until_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["duration", b"duration"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_id", b"alert_id", "duration", b"duration", "request_id", b"request_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_id", b"alert_id", "answers_until_ms", b"answers_until_ms", "duration", b"duration", "request_id", b"request_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -748,6 +754,7 @@ class ResolveAlertRequest(_message.Message):
     TEACHER_ID_FIELD_NUMBER: _builtins.int
     NOTE_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
+    ANSWERS_UNTIL_MS_FIELD_NUMBER: _builtins.int
     alert_id: _builtins.str
     """The alert."""
     teacher_id: _builtins.str
@@ -756,6 +763,10 @@ class ResolveAlertRequest(_message.Message):
     """Reason, for people; at most 4,096 characters."""
     request_id: _builtins.str
     """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    answers_until_ms: _builtins.int
+    """A request for help after this time of the alert's timeline stays open; 0 answers all. Ignored
+    below feature level 29.
+    """
     def __init__(
         self,
         *,
@@ -763,10 +774,11 @@ class ResolveAlertRequest(_message.Message):
         teacher_id: _builtins.str = ...,
         note: _builtins.str = ...,
         request_id: _builtins.str = ...,
+        answers_until_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_id", b"alert_id", "note", b"note", "request_id", b"request_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_id", b"alert_id", "answers_until_ms", b"answers_until_ms", "note", b"note", "request_id", b"request_id", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -938,6 +950,7 @@ class RecordInterventionRequest(_message.Message):
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     APP_NAME_FIELD_NUMBER: _builtins.int
     TIMELINE_ID_FIELD_NUMBER: _builtins.int
+    ANSWERS_UNTIL_MS_FIELD_NUMBER: _builtins.int
     alert_id: _builtins.str
     """Alert that it answers; may be empty."""
     student_id: _builtins.str
@@ -954,6 +967,10 @@ class RecordInterventionRequest(_message.Message):
     """App concerned; taken from the alert if alert_id is set."""
     timeline_id: _builtins.str
     """Timeline; taken from the alert if alert_id is set."""
+    answers_until_ms: _builtins.int
+    """A request for help after this time of the alert's timeline stays open; 0 answers all. Ignored
+    below feature level 29.
+    """
     def __init__(
         self,
         *,
@@ -965,10 +982,11 @@ class RecordInterventionRequest(_message.Message):
         request_id: _builtins.str = ...,
         app_name: _builtins.str = ...,
         timeline_id: _builtins.str = ...,
+        answers_until_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_id", b"alert_id", "app_name", b"app_name", "kind", b"kind", "note", b"note", "request_id", b"request_id", "student_id", b"student_id", "teacher_id", b"teacher_id", "timeline_id", b"timeline_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_id", b"alert_id", "answers_until_ms", b"answers_until_ms", "app_name", b"app_name", "kind", b"kind", "note", b"note", "request_id", b"request_id", "student_id", b"student_id", "teacher_id", b"teacher_id", "timeline_id", b"timeline_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
