@@ -242,6 +242,14 @@ class EpisodeAlerts:
         peak = self._peak_above(episode, alert)
         self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_RESOLVED, peak=peak)
 
+    def regroup(self, episode: Episode, finding: Finding) -> None:
+        """Makes an open episode that of a finding, whose group must have none."""
+        self.episodes.remove(episode)
+        episode.key = (*episode.key[:3], finding.group)
+        episode.severity, episode.hold_until_ms = finding.severity, finding.hold_until_ms
+        self.episodes.add(episode)
+        self._schedule_next(episode)
+
     def lower_pattern(self, episode: Episode) -> None:
         """Makes the pattern of an open episode LOW; the alert itself is not changed."""
         self.episodes.frozen.changing(episode.number)

@@ -34,7 +34,7 @@ from gaia_grpc.state.detector.error_patterns import (
     Finding,
     find_errors,
 )
-from gaia_grpc.state.detector.failing import first_trouble_ms
+from gaia_grpc.state.detector.failing import NewTrouble, first_trouble_ms
 from gaia_grpc.state.detector.features import WINDOW_MS
 from gaia_grpc.state.detector.patterns import (
     EXCESSIVE_CORRECTIONS,
@@ -82,7 +82,12 @@ class AlertEpisodes:
     # --- patterns
 
     def observe(
-        self, timeline: Timeline, key: Key, window: StudentWindow, touched: Touched
+        self,
+        timeline: Timeline,
+        key: Key,
+        window: StudentWindow,
+        touched: Touched,
+        mixed_answers: bool,
     ) -> None:
         """Checks a window that got metrics of these types and times."""
         if self._context.feature_level < LIFE_LEVEL:
@@ -99,7 +104,8 @@ class AlertEpisodes:
         if findings or trouble_ms is not None:
             floor = self._model.floor(timeline_id, key)
             is_worse = False
-            for finding in self._listing.weigh(timeline, key, window, trouble_ms, findings):
+            new = None if trouble_ms is None else NewTrouble(trouble_ms, not mixed_answers)
+            for finding in self._listing.weigh(timeline, key, window, new, findings):
                 is_worse |= self._apply_finding(timeline, key, window, finding)
             if is_worse and not self._listing.is_outweighed(timeline, key, window):
                 self._raise_mixed(timeline, key, window)
@@ -151,6 +157,8 @@ class AlertEpisodes:
                 return False
             self._alerts.forget(episode)
             episode = None
+        if episode is None and self._adopt(timeline, key, window, finding):
+            return True
         if episode is None:
             alert = self._new_alert(timeline, key, window, finding.at_ms)
             alert.pattern = finding.pattern
@@ -180,6 +188,23 @@ class AlertEpisodes:
                 estimate = self._estimate(timeline, key, window, finding)
                 self._alerts.rewrite(record, episode, [finding], estimate, record.severity)
         return False
+
+    def _adopt(self, timeline: Timeline, key: Key, window: StudentWindow, finding: Finding) -> bool:
+        """Gives a pattern the alert that already lists a failing student; returns whether it did.
+
+        A second alert would list her again right after a teacher has answered the first.
+        """
+        episode = self._alerts.episodes.get((timeline.timeline_id, *key, STRUGGLE_GROUP))
+        if episode is None or not episode.is_open or self._alerts.severity(episode) < MEDIUM:
+            return False
+        if not self._listing.is_failing(timeline.timeline_id, key):
+            return False
+        self._alerts.regroup(episode, finding)
+        record = self._store.records[episode.number]
+        severity = max(self._alerts.pattern_severity(episode), record.severity)
+        estimate = self._estimate(timeline, key, window, finding)
+        self._alerts.rewrite(record, episode, [finding], estimate, severity)
+        return True
 
     def _raise_mixed(self, timeline: Timeline, key: Key, window: StudentWindow) -> None:
         """Raises the worst of two groups by one severity, in whichever order they came or rose."""

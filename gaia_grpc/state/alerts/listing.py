@@ -17,8 +17,8 @@ from dataclasses import replace
 from gaia_grpc.state.alerts.episode_alerts import ALL_GROUPS, EpisodeAlerts
 from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.model import ModelSeverities
-from gaia_grpc.state.detector.error_patterns import Finding
-from gaia_grpc.state.detector.failing import Verdict
+from gaia_grpc.state.detector.error_patterns import ERRORS_GROUP, Finding
+from gaia_grpc.state.detector.failing import NewTrouble, Verdict
 from gaia_grpc.state.detector.patterns import GROUPS, MIXED_STRUGGLE
 from gaia_grpc.state.detector.severity import LOW, MEDIUM
 from gaia_grpc.state.windows.student_window import StudentWindow
@@ -37,34 +37,39 @@ class Listing:
         timeline: Timeline,
         key: Key,
         window: StudentWindow,
-        new_ms: int | None,
+        new: NewTrouble | None,
         findings: Sequence[Finding],
     ) -> Sequence[Finding]:
-        """Updates the student's floor after a batch; returns the findings, lowered if need be.
-
-        `new_ms` is the time of the batch's first error or hint.
-        """
+        """Updates the student's floor after a batch; returns the findings, lowered if need be."""
         rule, timeline_id, now_ms = self._model.rule, timeline.timeline_id, timeline.clock_ms
         if not rule.is_on:
             return findings
-        verdict = rule.judge(window, now_ms, new_ms=new_ms)
+        verdict = rule.judge(window, now_ms, new=new)
         if verdict.severity < MEDIUM and not findings:
             return findings
         is_weighed = self._model.weighs(timeline_id, key[1])
         dismissed = self._dismissed(timeline_id, key)
         if dismissed:
             after_ms = max([each.closed_ms for each in dismissed])
-            is_new = rule.judge(window, now_ms, new_ms=new_ms, after_ms=after_ms).severity
+            is_new = rule.judge(window, now_ms, new=new, after_ms=after_ms).severity
             peak = max([each.peak for each in dismissed])
             if not is_new and not _is_worse(findings, verdict, peak):
                 return [_lowered(each) for each in findings] if is_weighed else findings
             for episode in dismissed:
                 self._alerts.end_dismissal(episode)
-        if new_ms is not None and verdict.severity:
+        if new is not None and verdict.severity:
             self._model.raise_floor(timeline, key, verdict.severity)
-        if not is_weighed or self._model.floor(timeline_id, key):
+        if not is_weighed:
             return findings
-        return [_lowered(each) if verdict.outweighs(each.group) else each for each in findings]
+        return [
+            _lowered(each) if self._outweighs(timeline_id, key, verdict, each.group) else each
+            for each in findings
+        ]
+
+    def _outweighs(self, timeline_id: str, key: Key, verdict: Verdict, group: str) -> bool:
+        """Like the verdict, but errors keep their severity for as long as the floor lasts."""
+        has_floor = group == ERRORS_GROUP and self._model.floor(timeline_id, key)
+        return not has_floor and verdict.outweighs(group)
 
     def _dismissed(self, timeline_id: str, key: Key) -> list[Episode]:
         found = [self._alerts.episodes.get((timeline_id, *key, group)) for group in ALL_GROUPS]
@@ -77,7 +82,7 @@ class Listing:
     def is_outweighed(self, timeline: Timeline, key: Key, window: StudentWindow) -> bool:
         """Returns whether two patterns together must not list a student either."""
         timeline_id = timeline.timeline_id
-        if not self._may_lower(timeline_id, key):
+        if not self._model.weighs(timeline_id, key[1]):
             return False
         return bool(self._dismissed(timeline_id, key)) or self._model.rule.judge(
             window, timeline.clock_ms

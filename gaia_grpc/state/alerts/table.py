@@ -133,10 +133,15 @@ class AlertsTable:
     # --- metrics and time
 
     def observe(
-        self, timeline: Timeline, key: Key, window: StudentWindow, touched: Touched
+        self,
+        timeline: Timeline,
+        key: Key,
+        window: StudentWindow,
+        touched: Touched,
+        mixed_answers: bool,
     ) -> None:
         """Checks a window that got metrics of these types and times."""
-        self._episodes.observe(timeline, key, window, touched)
+        self._episodes.observe(timeline, key, window, touched, mixed_answers)
         self._help.observe(timeline, key, window, touched)
 
     def reconsider(self, key: Key, withdrawn_ms: int) -> None:

@@ -139,11 +139,14 @@ def read_answers(window: StudentWindow, end_ms: int, start_ms: int | None = None
     )
 
 
-def longest_run(window: StudentWindow, span: tuple[int, int], from_ms: int, enough: int) -> int:
+def longest_run(
+    window: StudentWindow, span: tuple[int, int], from_ms: int, enough: int, *, is_ordered: bool
+) -> int:
     """Counts wrong answers in a row, in `span[0] < t <= span[1]`; exact up to `enough`.
 
     Returns the run that still lasts, or a longer one that has an answer from `from_ms` on. Each
-    metric is one answer here: a sum of errors does not say that they came in a row.
+    metric is one answer here: a sum of errors does not say that they came in a row. Nor do errors
+    that share their time with a right answer, unless those from `from_ms` on are `is_ordered`.
     """
     answers: list[tuple[int, bool]] = []
     for types, split, _, _ in _KINDS:
@@ -158,8 +161,12 @@ def longest_run(window: StudentWindow, span: tuple[int, int], from_ms: int, enou
                     break
     window.work.spent_us += RANGE_US + len(answers)
     longest = run = 0
+    right_ms = NEVER
     for time_ms, is_wrong in sorted(answers):
-        run = run + 1 if is_wrong else 0
+        if not is_wrong:
+            run, right_ms = 0, time_ms
+        elif time_ms != right_ms or (is_ordered and time_ms >= from_ms):
+            run += 1
         if time_ms >= from_ms:
             longest = max(longest, run)
     return max(longest, run)

@@ -14,10 +14,11 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Final
 
+from gaia_grpc.state.windows import spellings
 from gaia_grpc.state.windows.packing import MICRO
 
-ERROR_TYPES: Final = ("error", "errors", "mistake")
-SUCCESS_TYPES: Final = ("completion", "correct")
+ERROR_TYPES: Final = spellings.ERROR_TYPES
+SUCCESS_TYPES: Final = spellings.SUCCESS_TYPES
 ACCURACY_TYPE: Final = "accuracy"
 CORRECTION_TYPES: Final = ("backspace", "correction")
 HINT_TYPES: Final = ("help", "hint")

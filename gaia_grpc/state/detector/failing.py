@@ -16,6 +16,7 @@ from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.detector.answers import HINT_TYPES, WINDOW_MS, longest_run, read_answers
 from gaia_grpc.state.detector.app_rate import BAD_RATE
 from gaia_grpc.state.detector.channels import ACCURACY_TYPE, ERROR_TYPES, accuracy_micro
+from gaia_grpc.state.detector.error_patterns import ERRORS_GROUP
 from gaia_grpc.state.detector.patterns import PERFORMANCE_GROUP, Touched
 from gaia_grpc.state.detector.severity import HIGH, IDLE, MEDIUM
 from gaia_grpc.state.windows.packing import MICRO
@@ -42,7 +43,18 @@ class Verdict(NamedTuple):
     def outweighs(self, group: str) -> bool:
         """Returns whether the right answers make a pattern of this group LOW."""
         enough = OUTWEIGHING_ACCURACIES if group == PERFORMANCE_GROUP else OUTWEIGHING_ANSWERS
-        return not self.severity and not self.is_mostly_wrong and self.right >= enough
+        if self.severity and group == ERRORS_GROUP:
+            return False
+        # A typist corrects the errors of a run, which is no second kind of trouble.
+        return not self.is_mostly_wrong and self.right >= enough
+
+
+class NewTrouble(NamedTuple):
+    """The errors and hints of a batch."""
+
+    first_ms: int
+    is_ordered: bool
+    """Whether its errors came after the right answers of the same time."""
 
 
 def first_trouble_ms(window: StudentWindow, touched: Touched) -> int | None:
@@ -77,12 +89,17 @@ class FailingRule:
         self._run = settings.integer("alert.excessive_errors")
 
     def judge(
-        self, window: StudentWindow, now_ms: int, *, new_ms: int | None = None, after_ms: int = 0
+        self,
+        window: StudentWindow,
+        now_ms: int,
+        *,
+        new: NewTrouble | None = None,
+        after_ms: int = 0,
     ) -> Verdict:
         """Judges the answers of the last 5 minutes, without those up to `after_ms`.
 
-        `new_ms` is the earliest time of a batch. A run of errors in that batch counts even if a
-        right answer follows, so that the size of batches does not matter.
+        A run that `new` completes counts even if a right answer follows, so that the size of
+        batches does not matter.
         """
         start_ms = now_ms - WINDOW_MS
         if after_ms:
@@ -95,8 +112,9 @@ class FailingRule:
         severity = MEDIUM if is_mostly_wrong and trouble >= self._min_errors else IDLE
         # An accuracy is wrong from one half on.
         if 2 * answers.wrong >= self._run:
-            from_ms = end_ms if new_ms is None else new_ms
-            if longest_run(window, (start_ms, end_ms), from_ms, self._run) >= self._run:
+            from_ms, is_ordered = new or (end_ms, False)
+            run = longest_run(window, (start_ms, end_ms), from_ms, self._run, is_ordered=is_ordered)
+            if run >= self._run:
                 severity = HIGH
         return Verdict(severity, answers.right, is_mostly_wrong)
 

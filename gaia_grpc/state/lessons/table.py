@@ -299,11 +299,15 @@ class LessonTable:
             row.alerts = [each for each in row.alerts if each.number != number or each.visit_ms]
         for known in row.alerts:
             if known.number == number:
+                is_listed_now = 0 < known.severity < alert_pb2.SEVERITY_MEDIUM <= alert.severity
+                if is_listed_now and self._context.settings.is_on("alert.weigh_answers"):
+                    # A fluent student may have had a low alert for the whole lesson.
+                    known.start_ms, known.visit_ms = self._context.now_ms, 0
                 known.severity = max(known.severity, alert.severity)
                 if alert.interventions and not known.visit_ms:
                     known.visit_ms = self._context.now_ms
                 if alert.state == alert_pb2.ALERT_STATE_RESOLVED:
-                    known.end_ms = max(alert.resolved_at_ms, start_ms)
+                    known.end_ms = max(alert.resolved_at_ms, start_ms, known.start_ms)
                     known.closed_by_teacher = bool(alert.resolved_by)
 
     def _note_visit(self, visit: alert_pb2.Intervention, later: Collection[int]) -> None:

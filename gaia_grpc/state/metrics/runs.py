@@ -59,7 +59,7 @@ def decode(batch: Batch) -> Content | None:
         if column is None:
             return None
         columns.append(column)
-    return _content(columns)
+    return _content(columns, batch.mixed_answers)
 
 
 def decode_run(run: Sequence[Batch]) -> tuple[Content | None, list[int]]:
@@ -79,7 +79,8 @@ def decode_run(run: Sequence[Batch]) -> tuple[Content | None, list[int]]:
         counts.append(total // 8)
     found = [_column(name, offsets[name], values[name]) for name in sorted(offsets)]
     columns = [column for column in found if column is not None]
-    return _content(columns) if len(columns) == len(found) else None, counts
+    is_mixed = any(batch.mixed_answers for batch in run)
+    return _content(columns, is_mixed) if len(columns) == len(found) else None, counts
 
 
 def _column(metric_type: str, offsets: bytes, values: bytes) -> DecodedColumn | None:
@@ -89,6 +90,6 @@ def _column(metric_type: str, offsets: bytes, values: bytes) -> DecodedColumn | 
     return None if column.oldest_ms < -MAX_TIME_MS or column.newest_ms > MAX_TIME_MS else column
 
 
-def _content(columns: list[DecodedColumn]) -> Content | None:
+def _content(columns: list[DecodedColumn], mixed_answers: bool) -> Content | None:
     total = sum([len(column.values) for column in columns])
-    return Content(columns, [], total) if total <= MAX_BATCH_METRICS else None
+    return Content(columns, [], total, 0, mixed_answers) if total <= MAX_BATCH_METRICS else None

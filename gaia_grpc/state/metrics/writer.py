@@ -326,7 +326,7 @@ class WindowWriter:
                 window.classroom_id, target.key, columns, None if late else touched
             )
         if touched and observed:
-            self._alerts.observe(timeline, target.key, window, touched)
+            self._alerts.observe(timeline, target.key, window, touched, content.mixed_answers)
         return count - late, late, expired, content.dropped
 
     def _place(self, timeline: Timeline, target: Target) -> tuple[StudentWindow, str]:

@@ -27,7 +27,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.common.batch_times import MAX_TIME_MS, sent_time_ms
 from gaia_grpc.errors import FieldViolation, InvalidArgumentError
 from gaia_grpc.state.windows.sampling import Column, sample
-from gaia_grpc.state.windows.spellings import WORDS, name_of
+from gaia_grpc.state.windows.spellings import ERROR_TYPES, SUCCESS_TYPES, WORDS, name_of
 
 MICRO: Final = 1_000_000
 """Micro-units in one unit."""
@@ -44,6 +44,8 @@ _OLDEST_OFFSET_MS: Final = -MAX_TIME_MS
 _TYPE = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 _NEEDS_VALUE: Final = frozenset(WORDS) - {"accuracy"}
 """The detector's types for which the value 0 counts nothing. An accuracy of 0 is a wrong answer."""
+_ERRORS: Final = frozenset(ERROR_TYPES)
+_RIGHT_ANSWERS: Final = frozenset((*SUCCESS_TYPES, "accuracy"))
 
 VALUE_NOT_FINITE: Final = "VALUE_NOT_FINITE"
 VALUE_OUT_OF_RANGE: Final = "VALUE_OUT_OF_RANGE"
@@ -123,11 +125,24 @@ def pack_batch(
         rejected.append(metrics_pb2.RejectedMetric(index=index, reason=reason))
     if omissions:
         _pack_omissions(packed, omissions, max_future_ms)
+    if len(columns) > 1 and _ERRORS.intersection(map(name_of, columns)):
+        packed.mixed_answers = _has_mixed_answers(types, times)
     zero_value_count = _count_zeros(columns) if 0.0 in values else 0
     if keep_one_in > 1:
         packed.omissions.extend(sample(packed, columns, keep_one_in))
     _pack_columns(packed, columns)
     return Packing(packed, tuple(rejected), zero_value_count)
+
+
+def _has_mixed_answers(types: Sequence[str], times: Sequence[int]) -> bool:
+    """Returns whether a right answer follows an error of the same time."""
+    error_ms = None
+    for name, time_ms in zip(map(name_of, types), times, strict=True):
+        if name in _ERRORS:
+            error_ms = time_ms
+        elif time_ms == error_ms and name in _RIGHT_ANSWERS:
+            return True
+    return False
 
 
 def _count_zeros(columns: Mapping[str, Column | None]) -> int:

@@ -42,6 +42,8 @@ class Content:
     """Metrics that the batch has brought."""
     dropped: int = 0
     """Those of them that have become part of `gaps`."""
+    mixed_answers: bool = False
+    """Whether a right answer follows an error of the same time."""
 
 
 def fit(window: StudentWindow, room: Room, batch: Content, base_ms: int, late_ms: int) -> Content:
@@ -86,7 +88,7 @@ def _fit_types(
     if dropped:
         newest_ms = max([column.newest_ms for column in others])
         gaps.append((UNKNOWN_TYPE, newest_ms, dropped, metrics_pb2.OMISSION_REASON_REFUSED))
-    return Content(columns, gaps, batch.count, batch.dropped + dropped)
+    return Content(columns, gaps, batch.count, batch.dropped + dropped, batch.mixed_answers)
 
 
 def _fit_metrics(
@@ -116,4 +118,4 @@ def _fit_metrics(
         newest_ms = max([offsets_ms[at] for at in beyond])
         gaps.append((metric_type, newest_ms, len(beyond), metrics_pb2.OMISSION_REASON_REFUSED))
         dropped += len(beyond)
-    return Content(columns, gaps, batch.count, dropped)
+    return Content(columns, gaps, batch.count, dropped, batch.mixed_answers)

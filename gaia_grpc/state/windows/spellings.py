@@ -37,6 +37,8 @@ WORDS: Final[Mapping[str, tuple[str, ...]]] = MappingProxyType(
     }
 )
 """The detector's name of a type -> other words for it."""
+ERROR_TYPES: Final = ("error", "errors", "mistake")
+SUCCESS_TYPES: Final = ("completion", "correct")
 
 
 def _plain(metric_type: str) -> str:

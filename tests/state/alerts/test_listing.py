@@ -103,6 +103,41 @@ def test_a_sum_of_errors_is_no_run():
     assert severity(lesson) == LOW
 
 
+@pytest.mark.parametrize(("marks", "wanted"), [("xooo" * 10, LOW), ("o" * 30 + "x" * 5, HIGH)])
+def test_answers_of_one_time_keep_the_order_of_their_batch(marks, wanted):
+    lesson = known_app()
+    lesson.publish([(KINDS[mark], 1, lesson.now_ms) for mark in marks])
+    assert severity(lesson) == wanted
+    wait(lesson, 20)
+    answer(lesson, "x")
+    assert severity(lesson) == LOW
+
+
+def test_the_corrections_of_a_run_do_not_make_a_typist_critical():
+    lesson = known_app()
+    answer(lesson, "o" * 40)
+    for _ in range(6):
+        lesson.advance(1_000)
+        lesson.publish([("error", 1, lesson.now_ms), ("backspace", 2, lesson.now_ms)])
+    found = {each.pattern: each.severity for each in standing(lesson)}
+    assert found == {"excessive_errors": HIGH, "repeated_corrections": LOW}
+
+
+def test_a_pattern_joins_the_alert_that_a_teacher_has_answered():
+    lesson = known_app()
+    answer(lesson, "xoxoxx", every_s=31)
+    (first,) = standing(lesson)
+    lesson.do(acknowledge_alert={"alert_id": first.alert_id, "teacher_id": "t"})
+    answer(lesson, "x")
+    (alert,) = lesson.alerts()
+    assert (first.pattern, alert.pattern) == ("struggle", "repeated_errors")
+    assert alert.muted_until_ms > lesson.now_ms
+    wait(lesson, 400)
+    assert standing(lesson) == []
+    for begin_at in range(6, 14):
+        check_restored(lesson.entries, begin_at)
+
+
 def test_three_errors_list_a_student_until_five_answers_are_right():
     lesson = known_app()
     answer(lesson, "xxxoooo")

@@ -98,6 +98,22 @@ def test_the_teachers_word_ends_the_lesson_and_its_alerts_and_stragglers_begin_n
     assert lessons(log)[0].state == LESSON_STATE_RUNNING
 
 
+def test_a_student_is_stuck_from_when_she_is_listed_and_not_from_a_low_alert():
+    log = Lesson()
+    for kinds in [["correct"] * 20] + [["error"] * 3 + ["correct"] * 9] * 10:
+        log.advance(20_000)
+        work(log, *kinds)
+    assert not lessons(log)[0].students[0].stuck
+    log.advance(20_000)
+    work(log, *["error"] * 5)
+    listed_ms = log.now_ms
+    log.advance(8_000)
+    visit(log)
+    [ana] = lessons(log)[0].students
+    assert (ana.stuck, ana.wait_ms) == (True, 8_000)
+    assert [each.start_ms for each in ana.alerts] == [listed_ms]
+
+
 def test_who_was_stuck_got_help_and_waited_in_vain():
     log = Lesson()
     for student in ("ana", "ben", "cem", "dua"):
