@@ -9,12 +9,19 @@ from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.engine import Engine
 from gaia_grpc.node.members.membership import decode_configuration
-from gaia_grpc.raft.messages import AppendRequest, AppendResponse, VoteResponse
+from gaia_grpc.raft.messages import (
+    AppendRequest,
+    AppendResponse,
+    Envelope,
+    SnapshotRequest,
+    VoteResponse,
+)
 from gaia_grpc.raft.node import RaftNode
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.storage.snapshots import FileSnapshotStore
 from gaia_grpc.storage.sqlite_log import SqliteLog
 from gaia_grpc.transport.grpc_transport import GrpcTransport
+from gaia_grpc.transport.snapshot_stream import SnapshotStream
 from tests.sim.system.disk import Database
 from tests.sim.system.hooks import after, around, before
 from tests.sim.system.kernel import KERNEL
@@ -34,6 +41,7 @@ class Witness:
         self.skips = 0
         self.forget()
         before(GrpcTransport, "send", self._sending)
+        before(SnapshotStream, "carry", self._sending_snapshot)
         before(Engine, "on_message", self._receiving)
         before(RaftNode, "__init__", self._starting)
         after(SqliteLog, "write", self._written)
@@ -64,6 +72,12 @@ class Witness:
         elif isinstance(message, AppendResponse) and message.success:
             is_stored = (stored.term, stored.last_index) >= (term, message.match_index)
             self._expect(is_stored, f"{peer.name} acknowledges what its disk does not have")
+
+    def _sending_snapshot(self, peer, stream, term, snapshot):
+        """It may be newer than the one that the core has asked for, as after a back-off."""
+        self._sent.add(
+            hash(Envelope(peer.name, stream._peer, term, SnapshotRequest(snapshot.meta)))
+        )
 
     def _check_vote(self, peer, term, candidate):
         stored = peer.disk.log
