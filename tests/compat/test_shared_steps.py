@@ -1,4 +1,4 @@
-"""A worker of a release and one of today continue each other's steps."""
+"""A worker of a release and one of today continue each other's steps and flows."""
 
 import asyncio
 import subprocess
@@ -6,10 +6,10 @@ import sys
 
 import pytest
 
-from gaia_grpc.client import JSON, connect_blocking
+from gaia_grpc.client import JSON, Client, Worker, connect_blocking
 from gaia_grpc.common.task_parts import read_steps
 from gaia_grpc.testing import Cluster, peer_environment
-from tests.compat import shared_task
+from tests.compat import shared_flow, shared_task
 from tests.compat.interface import program_of, unpack
 from tests.compat.releases import HERE, releases_with
 from tests.support.patience import PATIENCE_S
@@ -41,3 +41,33 @@ def test_a_task_goes_to_a_released_worker_and_back(release, tmp_path):
         task = client.tasks.wait(task, timeout=PATIENCE_S)
     assert JSON.decode(task.result) == ["new", "new", "old", "old", "new", "new"]
     assert task.retry_count == 0
+
+
+@pytest.mark.parametrize("release", releases_with("flows.tar.xz"))
+async def test_a_waiting_flow_of_a_release_goes_to_a_new_worker_and_back(release, tmp_path):
+    for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
+        unpack(archive, tmp_path)
+    payloads = []
+
+    async def old_worker(address):
+        command = [sys.executable, "-P", shared_flow.__file__, address]
+        variables = peer_environment({"PYTHONPATH": str(tmp_path)})
+        await asyncio.to_thread(subprocess.check_call, command, env=variables, timeout=PATIENCE_S)
+
+    async def join(job):
+        payloads.append(job.data)
+        has_joined.set()
+        return "".join(job.data)
+
+    async with Cluster(1) as cluster, Client.connect(cluster.addresses) as client:
+        task = await client.tasks.enqueue("shared")
+        for number, work in enumerate([old_worker, shared_flow.work] * 2):
+            await asyncio.wait_for(work(cluster.addresses[0]), PATIENCE_S)
+            if number < shared_flow.MAPS:
+                worker, has_joined = Worker(client, name="join"), asyncio.Event()
+                worker.task("join", codec=JSON)(join)
+                async with worker:
+                    await asyncio.wait_for(has_joined.wait(), PATIENCE_S)
+        result = await client.tasks.result(task, codec=JSON, timeout=PATIENCE_S)
+    assert result == [str([f"ba{at}"]) for at in range(shared_flow.MAPS)]
+    assert len(payloads) == shared_flow.MAPS

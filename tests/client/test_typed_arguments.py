@@ -1,0 +1,85 @@
+"""A map gets the results of its own arguments, or fails."""
+
+import pytest
+
+from gaia_grpc.app import App
+from gaia_grpc.client import Fail
+from gaia_grpc.client._typed._codec import TypedCodec
+
+
+class Words:
+    """Each run is a retry of one flow, which maps a child over the argument."""
+
+    def __init__(self, hint):
+        async def words(argument) -> list[str]:
+            return list(argument)
+
+        words.__annotations__["argument"] = hint
+        self.child, self.store = App().task("words")(words), {}
+
+    async def run(self, *arguments):
+        async def flow(_: None) -> list:
+            return [await self.child.map(str(at), [each]) for at, each in enumerate(arguments)]
+
+        return await App().flow("flow")(flow).local(None, self.store)
+
+    def shorten_keys(self):
+        for child in self.store["children"]:
+            child.idempotency_key = child.idempotency_key[:-16]
+
+    def evict_payloads(self, monkeypatch):
+        async def evicted(*_):
+            return b""
+
+        monkeypatch.setattr("gaia_grpc.client._typed._children.Children._payload", evicted)
+
+
+@pytest.mark.parametrize("is_evicted", [False, True])
+@pytest.mark.parametrize(
+    ("hint", "first", "second"),
+    [
+        (list[str], ["a", "b"], ["b", "a"]),
+        (str, "a,b,c,d", "a,c,b,d"),
+        (dict[str, int], {"a": 1, "b": 2}, {"b": 2, "a": 1}),
+    ],
+)
+async def test_another_order_is_another_argument(hint, first, second, is_evicted, monkeypatch):
+    flow = Words(hint)
+    result = await flow.run(first)
+    if is_evicted:
+        flow.evict_payloads(monkeypatch)
+    assert await flow.run(first) == result
+    with pytest.raises(Fail, match="differs") as raised:
+        await flow.run(second)
+    assert raised.value.error_type == "StepChanged"
+
+
+@pytest.mark.parametrize("is_evicted", [False, True])
+async def test_the_order_of_a_set_does_not_count(is_evicted, monkeypatch):
+    async def words(_: set[int]) -> None:
+        pass
+
+    flow, first, second = Words(None), {0, 8}, set([8, 0])  # noqa: C405 - a literal is reordered
+    flow.child = App().task("words")(words)
+    assert list(first) != list(second)
+    await flow.run(first)
+    if is_evicted:
+        flow.evict_payloads(monkeypatch)
+    await flow.run(second)
+    assert len(flow.store["children"]) == 1
+
+
+async def test_a_flow_of_a_release_keeps_short_keys_and_compares_payloads(monkeypatch):
+    flow = Words(list[str])
+    await flow.run(["a", "b"])
+    flow.shorten_keys()
+    assert await flow.run(["a", "b"], ["c"]) == [[["a", "b"]], [["c"]]]
+    assert [len(each.idempotency_key) for each in flow.store["children"]] == [len("0/0/abcd")] * 2
+    with pytest.raises(Fail, match="differs"):
+        await flow.run(["b", "a"])
+    flow.evict_payloads(monkeypatch)
+    assert await flow.run(["a", "b"]) == [[["a", "b"]]]
+
+
+def test_the_fingerprint_is_a_stored_format():
+    assert TypedCodec(list[str]).fingerprint(["b", "a"], b"salt") == "545e24f75d7bba808361"
