@@ -45,7 +45,7 @@ SHARED_RPCS = {
         WatchSessions ScoreSessions""",
     "TaskService": """ClaimTasks ExtendClaim CompleteTask BatchCompleteTasks FailTask ReleaseTask
         CancelTask RequeueTask GetTask ListTasks GetQueueStats WatchTasks ExplainAssignment
-        EnqueueChildTasks
+        EnqueueChildTasks CancelChildTasks AddWait SendSignal
         WriteOutput WatchOutput PutTaskPolicy DeleteTaskPolicy ListTaskPolicies PutLimit
         DeleteLimit ListLimits""",
 }

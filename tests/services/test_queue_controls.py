@@ -251,7 +251,8 @@ WORKERS, READERS = {"pat", "w1"}, {"pat", "w1", "page"}
         *((name, {"pat"}) for name in ("PauseTaskType", "ResumeTaskType", "BulkUpdateTasks")),
         *((name, WORKERS) for name in ("PutSchedule", "SetSchedulePaused", "TriggerSchedule")),
         *((name, WORKERS) for name in ("DeleteSchedule", "WriteOutput", "WatchOutput")),
-        ("EnqueueChildTasks", WORKERS),
+        *((name, WORKERS) for name in ("EnqueueChildTasks", "CancelChildTasks")),
+        *((name, WORKERS) for name in ("AddWait", "SendSignal")),
         ("ListSchedules", READERS),
     ],
 )

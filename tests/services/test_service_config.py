@@ -66,7 +66,7 @@ class Caller:
             part.thaw()
         return found
 
-    async def prepare(self, *, grading=False):
+    async def prepare(self, *, grading=False, with_child=False):
         """Makes a new session, claim, lock and question; returns values for any request."""
         new = f"n{next(self._numbers)}"
         student = {"classroom_id": "5b", "student_id": "ana", "app_name": "math"}
@@ -83,12 +83,21 @@ class Caller:
         numbered = {"source_id": new, "source_epoch": 1, "sequence": 1}
         known |= claim | {"completions": [claim], "data": b"output"}
         known["tasks"] = [{"task_type": "child", "idempotency_key": "first"}]
+        known |= {
+            "sleep": "pause",
+            "signal": "verdict",
+            "value": b"1",
+            "duration": {"seconds": 600},
+        }
         known |= {"register_again": True, "claim_tokens": [task.claim_token]}
         known["batches"] = [batch | numbered, batch | {"event_id": new}]
         if grading:
             [answer] = (await self.do("GetGradingWork", known)).answers
             proposal = {"verdict": 2, "marker": 2, "sure": True}
             known["marks"] = [{"answer_id": answer.answer_id, "proposal": proposal}]
+        if with_child:
+            await self.do("EnqueueChildTasks", known)
+            known["idempotency_keys"] = ["first"]
         self.peer.node.advance(10)
         return known
 
@@ -157,14 +166,14 @@ async def test_a_retried_read_stores_nothing(caller):
 @pytest.mark.parametrize("name", WRITES)
 async def test_a_retried_write_has_one_effect_whichever_field_is_left_out(caller, name):
     assert "request_id" not in METHODS[PATHS[name]].descriptor.input_type.fields_by_name
-    grading = name == "ReportMarks"
-    known = await caller.prepare(grading=grading)
+    options = {"grading": name == "ReportMarks", "with_child": name == "CancelChildTasks"}
+    known = await caller.prepare(**options)
     whole, before = request_of(name, known), caller.state()
     await caller.send(name, whole)
     assert caller.state() != before, "the example proves nothing"
     await caller.check_repeats(name, whole, known)
     for place, _ in enumerate(set_fields(whole)):
-        known = await caller.prepare(grading=grading)
+        known = await caller.prepare(**options)
         request = request_of(name, known)
         part, field = [*set_fields(request)][place]
         part.ClearField(field)

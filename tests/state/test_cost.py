@@ -286,6 +286,9 @@ BODIES = {
     # Other filters examine up to 1,000 tasks in a step.
     "bulk_update_tasks": lambda w: {"action": 1, "filter": {"task_id": w.enqueue()}},
     "enqueue_child_tasks": lambda w: w.held(w.claimed(), tasks=[{"task_type": w.name()}]),
+    "cancel_child_tasks": lambda w: w.held(w.claimed(), idempotency_keys=["a"]),
+    "add_wait": lambda w: w.held(w.claimed(), signal="verdict", duration_ms=1_000),
+    "send_signal": lambda w: {"task_id": w.enqueue(), "signal": "verdict", "value": b"1"},
     "write_output": lambda w: w.held(w.claimed(), data=b"text"),
     "put_schedule": lambda w: {"name": w.name(), **SCHEDULE},
     "set_schedule_paused": lambda w: {**w.schedule(), "paused": True},

@@ -17,6 +17,7 @@ from gaia.task.v1 import task_pb2
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from gaia_grpc.common.shift import Shift
+from gaia_grpc.common.task_parts import WAIT_TYPE
 from gaia_grpc.state.access.record import moved_end_ms
 from gaia_grpc.state.base.work import AT_ONCE_MS
 from gaia_grpc.state.history import codec as history_codec
@@ -150,7 +151,11 @@ def _session(record: snapshot_pb2.SessionRecord, shift: Shift) -> None:
 
 def _task(record: snapshot_pb2.TaskRecord, shift: Shift) -> None:
     # A delay from before the shift ends when it should, however far away that is.
-    if record.state != SCHEDULED or record.update_ms > shift.since_ms:
+    if record.task_type == WAIT_TYPE:  # it keeps its end also through a cancel and a requeue
+        is_moved = record.create_ms > shift.since_ms
+    else:
+        is_moved = record.state != SCHEDULED or record.update_ms > shift.since_ms
+    if is_moved:
         record.available_ms = shift.move(record.available_ms)
     if record.deadline_ms and record.state not in OPEN_STATES:  # else it is in work time
         record.deadline_ms += shift.move(record.update_ms) - record.update_ms

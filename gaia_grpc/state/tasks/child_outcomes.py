@@ -38,6 +38,7 @@ class ChildOutcomes:
         self._is_active = context.feature_level >= WHOLE_FLOWS_LEVEL
         self._store = store
         self._raised_maps: dict[int, set[str]] = {}
+        self._newest: dict[int, Task | None] = {}
 
     def is_needed(self, child: Task) -> bool:
         """Returns whether its flow will read it, now or after a requeue."""
@@ -99,8 +100,17 @@ class ChildOutcomes:
             return False
         if parent.state == CLAIMED or child.number <= parent.rare.used_children:
             return True
-        newest = self._store.numbered(self._store.children.by_parent[parent.number][-1]) or child
+        newest = self._newest_started_by(parent) or child
         return child.update_ms <= newest.create_ms and _map_of(child) != _map_of(newest)
+
+    def _newest_started_by(self, parent: Task) -> Task | None:
+        """A signal that came before its wait says nothing about the flow's progress."""
+        if parent.number not in self._newest:
+            numbers = reversed(self._store.children.by_parent[parent.number])
+            children = filter(None, map(self._store.numbered, numbers))
+            started = (each for each in children if not each.is_early_signal)
+            self._newest[parent.number] = next(started, None)
+        return self._newest[parent.number]
 
     def _maps_in_error(self, parent: Task) -> Container[str]:
         """Returns the maps of the children that the flow's final error names."""

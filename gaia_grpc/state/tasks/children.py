@@ -43,6 +43,8 @@ class Children:
         self.by_parent: dict[int, list[int]] = {}
         """Ascending, and never empty. It includes those that a requeue from the start discarded."""
         self.open: dict[int, set[int]] = {}
+        self.open_work = 0
+        """The number of open children that are no waits."""
 
     def current(self, parent: Task, after: int = 0) -> list[int]:
         """Returns the numbers of the children that were not discarded, ascending."""
@@ -102,7 +104,10 @@ class Children:
             self._removable.hold((child.number,))
 
     def update(self, child: Task) -> None:
-        if child.state in OPEN_STATES:
+        is_open = child.state in OPEN_STATES
+        if not child.is_wait:
+            self.open_work += is_open - (child.number in self.open.get(child.parent, ()))
+        if is_open:
             self.open.setdefault(child.parent, set()).add(child.number)
         elif numbers := self.open.get(child.parent):
             numbers.discard(child.number)

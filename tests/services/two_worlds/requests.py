@@ -29,6 +29,8 @@ VALUES = {
     "answer_key": ["why", "how", "k1", "k2"],
     "reference": ["right"],
     "add_name": ["Eva"],
+    "signal": ["verdict", "reply"],
+    "sleep": ["pause"],
     "cron": ["@yearly"],
     "time_zone": ["UTC"],
 }
@@ -114,6 +116,10 @@ class Requests:
         if message.DESCRIPTOR.name == "EnqueueChildTasksRequest":
             del message.tasks[:]
             message.tasks.add(task_type="part", idempotency_key=draw.choice("ab"))
+        if message.DESCRIPTOR.name == "SendSignalRequest":
+            message.value = draw.choice([b"1", b"2"])
+        if message.DESCRIPTOR.name == "CancelChildTasksRequest":
+            message.idempotency_keys[:] = [draw.choice("ab")]
         if message.DESCRIPTOR.name == "Schedule" and message.HasField("task"):
             message.task.ClearField("headers")
         if message.DESCRIPTOR.name == "MetricBatch":

@@ -966,6 +966,198 @@ class EnqueueChildTasksResponse(_message.Message):
 Global___EnqueueChildTasksResponse: _TypeAlias = EnqueueChildTasksResponse  # noqa: Y015
 
 @_typing.final
+class CancelChildTasksRequest(_message.Message):
+    """CancelChildTasksRequest names children of a claimed task."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    SESSION_ID_FIELD_NUMBER: _builtins.int
+    IDEMPOTENCY_KEYS_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The parent."""
+    claim_token: _builtins.int
+    """Token of the claim."""
+    session_id: _builtins.str
+    """Session that holds it."""
+    @_builtins.property
+    def idempotency_keys(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Keys of up to 200 children or waits. Unknown and finished ones are ignored."""
+
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        claim_token: _builtins.int = ...,
+        session_id: _builtins.str = ...,
+        idempotency_keys: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "idempotency_keys", b"idempotency_keys", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CancelChildTasksRequest: _TypeAlias = CancelChildTasksRequest  # noqa: Y015
+
+@_typing.final
+class CancelChildTasksResponse(_message.Message):
+    """CancelChildTasksResponse confirms that these children have finished."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CancelChildTasksResponse: _TypeAlias = CancelChildTasksResponse  # noqa: Y015
+
+@_typing.final
+class AddWaitRequest(_message.Message):
+    """AddWaitRequest describes a wait. It needs `sleep`, `signal` or both."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    SESSION_ID_FIELD_NUMBER: _builtins.int
+    SLEEP_FIELD_NUMBER: _builtins.int
+    SIGNAL_FIELD_NUMBER: _builtins.int
+    DURATION_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The task that waits."""
+    claim_token: _builtins.int
+    """Token of the claim."""
+    session_id: _builtins.str
+    """Session that holds it."""
+    sleep: _builtins.str
+    """Name of a sleep. Without it, the wait is for the signal, which can't be sent after its end."""
+    signal: _builtins.str
+    """Name of the signal that ends the wait early."""
+    @_builtins.property
+    def duration(self) -> _duration_pb2.Duration:
+        """Length in log time; required, at most 365 days. The first call for a name fixes the end."""
+
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        claim_token: _builtins.int = ...,
+        session_id: _builtins.str = ...,
+        sleep: _builtins.str = ...,
+        signal: _builtins.str = ...,
+        duration: _duration_pb2.Duration | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["duration", b"duration"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "duration", b"duration", "session_id", b"session_id", "signal", b"signal", "sleep", b"sleep", "task_id", b"task_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AddWaitRequest: _TypeAlias = AddWaitRequest  # noqa: Y015
+
+@_typing.final
+class AddWaitResponse(_message.Message):
+    """AddWaitResponse confirms that the wait exists. It may have finished already."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AddWaitResponse: _TypeAlias = AddWaitResponse  # noqa: Y015
+
+@_typing.final
+class SendSignalRequest(_message.Message):
+    """SendSignalRequest gives a value to a task."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    SIGNAL_FIELD_NUMBER: _builtins.int
+    VALUE_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The task that waits, or will wait."""
+    signal: _builtins.str
+    """Name of the signal."""
+    value: _builtins.bytes
+    """The value; 1 byte to 64 KiB. A typed flow reads it as JSON."""
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        signal: _builtins.str = ...,
+        value: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["signal", b"signal", "task_id", b"task_id", "value", b"value"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SendSignalRequest: _TypeAlias = SendSignalRequest  # noqa: Y015
+
+@_typing.final
+class SendSignalResponse(_message.Message):
+    """SendSignalResponse confirms that the value is stored."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    EXISTING_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    existing: _builtins.bool
+    """Whether an earlier call had stored it."""
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        existing: _builtins.bool = ...,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "existing", b"existing", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SendSignalResponse: _TypeAlias = SendSignalResponse  # noqa: Y015
+
+@_typing.final
 class ClaimTasksRequest(_message.Message):
     """ClaimTasksRequest asks for work."""
 

@@ -57,6 +57,21 @@ class TaskServiceStub(object):
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksRequest.SerializeToString,
                 response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksResponse.FromString,
                 _registered_method=True)
+        self.CancelChildTasks = channel.unary_unary(
+                '/gaia.task.v1.TaskService/CancelChildTasks',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksResponse.FromString,
+                _registered_method=True)
+        self.AddWait = channel.unary_unary(
+                '/gaia.task.v1.TaskService/AddWait',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.AddWaitRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.AddWaitResponse.FromString,
+                _registered_method=True)
+        self.SendSignal = channel.unary_unary(
+                '/gaia.task.v1.TaskService/SendSignal',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.SendSignalRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.SendSignalResponse.FromString,
+                _registered_method=True)
         self.ClaimTasks = channel.unary_unary(
                 '/gaia.task.v1.TaskService/ClaimTasks',
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ClaimTasksRequest.SerializeToString,
@@ -255,6 +270,33 @@ class TaskServiceServicer(object):
         10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
         cancelled, and are retained until it is completed or requeued from the start. ReleaseTask
         waits for them.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def CancelChildTasks(self, request, context):
+        """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
+        them. They get the error type ParentEnded, and continue if the parent adds them again.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def AddWait(self, request, context):
+        """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
+        `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+        until its signal or its end completes it. Its result is empty if its time ran out, and else
+        the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def SendSignal(self, request, context):
+        """SendSignal gives a named value to an unfinished task, also before it waits. The first value
+        stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
+        A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -529,6 +571,21 @@ def add_TaskServiceServicer_to_server(servicer, server):
                     request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksRequest.FromString,
                     response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksResponse.SerializeToString,
             ),
+            'CancelChildTasks': grpc.unary_unary_rpc_method_handler(
+                    servicer.CancelChildTasks,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksResponse.SerializeToString,
+            ),
+            'AddWait': grpc.unary_unary_rpc_method_handler(
+                    servicer.AddWait,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.AddWaitRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.AddWaitResponse.SerializeToString,
+            ),
+            'SendSignal': grpc.unary_unary_rpc_method_handler(
+                    servicer.SendSignal,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.SendSignalRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.SendSignalResponse.SerializeToString,
+            ),
             'ClaimTasks': grpc.unary_unary_rpc_method_handler(
                     servicer.ClaimTasks,
                     request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ClaimTasksRequest.FromString,
@@ -784,6 +841,87 @@ class TaskService(object):
             '/gaia.task.v1.TaskService/EnqueueChildTasks',
             gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksRequest.SerializeToString,
             gaia_dot_task_dot_v1_dot_task__pb2.EnqueueChildTasksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def CancelChildTasks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/CancelChildTasks',
+            gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def AddWait(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/AddWait',
+            gaia_dot_task_dot_v1_dot_task__pb2.AddWaitRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.AddWaitResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def SendSignal(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/SendSignal',
+            gaia_dot_task_dot_v1_dot_task__pb2.SendSignalRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.SendSignalResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -53,6 +53,21 @@ class TaskServiceStub:
     cancelled, and are retained until it is completed or requeued from the start. ReleaseTask
     waits for them.
     """
+    CancelChildTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.CancelChildTasksRequest, _task_pb2.CancelChildTasksResponse]
+    """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
+    them. They get the error type ParentEnded, and continue if the parent adds them again.
+    """
+    AddWait: _grpc.UnaryUnaryMultiCallable[_task_pb2.AddWaitRequest, _task_pb2.AddWaitResponse]
+    """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
+    `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+    until its signal or its end completes it. Its result is empty if its time ran out, and else
+    the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+    """
+    SendSignal: _grpc.UnaryUnaryMultiCallable[_task_pb2.SendSignalRequest, _task_pb2.SendSignalResponse]
+    """SendSignal gives a named value to an unfinished task, also before it waits. The first value
+    stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
+    A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
+    """
     ClaimTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
     A pending task gains one level of priority each task.ageing_interval. So a task of priority p
@@ -180,6 +195,21 @@ class TaskServiceAsyncStub(TaskServiceStub):
     10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
     cancelled, and are retained until it is completed or requeued from the start. ReleaseTask
     waits for them.
+    """
+    CancelChildTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.CancelChildTasksRequest, _task_pb2.CancelChildTasksResponse]  # type: ignore[assignment]
+    """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
+    them. They get the error type ParentEnded, and continue if the parent adds them again.
+    """
+    AddWait: _aio.UnaryUnaryMultiCallable[_task_pb2.AddWaitRequest, _task_pb2.AddWaitResponse]  # type: ignore[assignment]
+    """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
+    `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+    until its signal or its end completes it. Its result is empty if its time ran out, and else
+    the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+    """
+    SendSignal: _aio.UnaryUnaryMultiCallable[_task_pb2.SendSignalRequest, _task_pb2.SendSignalResponse]  # type: ignore[assignment]
+    """SendSignal gives a named value to an unfinished task, also before it waits. The first value
+    stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
+    A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
     """
     ClaimTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]  # type: ignore[assignment]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
@@ -320,6 +350,36 @@ class TaskServiceServicer:
         10,000. They inherit its owner, school, account and fair key, are cancelled if it fails or is
         cancelled, and are retained until it is completed or requeued from the start. ReleaseTask
         waits for them.
+        """
+
+    def CancelChildTasks(
+        self,
+        request: _task_pb2.CancelChildTasksRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.CancelChildTasksResponse, _abc.Awaitable[_task_pb2.CancelChildTasksResponse]]:
+        """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
+        them. They get the error type ParentEnded, and continue if the parent adds them again.
+        """
+
+    def AddWait(
+        self,
+        request: _task_pb2.AddWaitRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.AddWaitResponse, _abc.Awaitable[_task_pb2.AddWaitResponse]]:
+        """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
+        `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+        until its signal or its end completes it. Its result is empty if its time ran out, and else
+        the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+        """
+
+    def SendSignal(
+        self,
+        request: _task_pb2.SendSignalRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.SendSignalResponse, _abc.Awaitable[_task_pb2.SendSignalResponse]]:
+        """SendSignal gives a named value to an unfinished task, also before it waits. The first value
+        stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
+        A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
         """
 
     def ClaimTasks(

@@ -1,0 +1,283 @@
+"""Sleeps and signals: children that no worker claims, and that the cluster completes."""
+
+import pytest
+
+from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE
+from gaia_grpc.state.tasks.record import state_name
+from tests.state.tasks.flows import FlowLog, bulk
+
+HOUR_MS = 3_600_000
+
+
+class WaitLog(FlowLog):
+    def add_wait(self, flow, length_ms=HOUR_MS, sleep="", signal="verdict"):
+        """Returns the reason of a refusal, or else the empty string."""
+        body = self.held(flow, sleep=sleep, signal=signal, duration_ms=length_ms)
+        return self.apply_fields(add_wait=body).refusal.reason
+
+    def waiting_flow(self, *arguments, **names):
+        flow = self.begin()
+        assert not self.add_wait(flow, *arguments, **names)
+        assert self.suspend(flow) == "BLOCKED"
+        return flow.task_id
+
+    def send(self, task_id, value=b"yes", signal="verdict"):
+        result = self.apply_fields(
+            send_signal={"task_id": task_id, "signal": signal, "value": value}
+        )
+        return result.refusal.reason or ("existing" if result.tasks.existing[0] else "stored")
+
+    def waits(self, task_id):
+        """Returns the state and result of each wait, by key."""
+        children = map(self.task, [each.task_id for each in self.children(task_id).tasks])
+        return {
+            each.idempotency_key: (state_name(each.state), each.result)
+            for each in children
+            if each.task_type == WAIT_TYPE
+        }
+
+    def state(self, task_id):
+        return state_name(self.task(task_id).state)
+
+    def cancel_and_requeue(self, task_id, pause_ms=0, **options):
+        self.do(cancel_task={"task_id": task_id})
+        self.advance(pause_ms)
+        self.do(requeue_task={"task_id": task_id, **options})
+
+
+@pytest.fixture
+def log():
+    yield (log := WaitLog())
+    log.check_snapshots()
+
+
+def test_a_signal_wakes_its_flow(log):
+    flow_id = log.waiting_flow()
+    assert not log.claim(log.session_id, include_unmatched=True)
+    assert log.send(flow_id) == "stored"
+    assert log.waits(flow_id) == {"verdict//signal": ("COMPLETED", b"yes")}
+    assert log.take("flow").task_id == flow_id
+
+
+def test_a_signal_may_come_before_its_wait(log):
+    flow_id = log.enqueue("flow")
+    assert log.send(flow_id) == "stored"
+    assert not log.add_wait(flow := log.take("flow"))
+    assert log.waits(flow_id) == {"verdict//signal": ("COMPLETED", b"yes")}
+    assert log.suspend(flow) == "PENDING"
+
+
+def test_a_signal_may_come_between_the_wait_and_the_release(log):
+    log.add_wait(flow := log.begin())
+    assert log.send(flow.task_id) == "stored"
+    assert log.suspend(flow) == "PENDING"
+
+
+def test_an_early_signal_starts_no_task_before_its_dependencies(log):
+    flow_id = log.enqueue("flow", depends_on=[log.enqueue()])
+    assert log.send(flow_id) == "stored"
+    assert log.state(flow_id) == "BLOCKED"
+
+
+def test_the_first_value_stays(log):
+    flow_id = log.waiting_flow()
+    outcomes = [log.send(flow_id, value) for value in (b"yes", b"yes", b"no")]
+    assert outcomes == ["stored", "existing", "SIGNAL_ALREADY_SENT"]
+    assert log.waits(flow_id) == {"verdict//signal": ("COMPLETED", b"yes")}
+
+
+@pytest.mark.parametrize(
+    ("after_ms", "outcome", "result"),
+    [(HOUR_MS - 1, "stored", b"null"), (HOUR_MS, "SIGNAL_EXPIRED", b"")],
+)
+def test_sender_and_flow_agree_on_a_timeout(log, after_ms, outcome, result):
+    flow_id = log.waiting_flow()
+    log.advance(after_ms)
+    assert log.send(flow_id, b"null") == outcome
+    log.advance(1)
+    assert log.waits(flow_id) == {"verdict//signal": ("COMPLETED", result)}
+    assert log.state(flow_id) == "PENDING"
+    assert log.stats().dead_letters_total == 0
+
+
+def test_a_value_is_not_empty_and_goes_to_no_wait(log):
+    flow_id = log.waiting_flow()
+    assert log.send(flow_id, b"") == "INVALID_ARGUMENT"
+    assert log.send(log.children(flow_id).tasks[0].task_id) == "INVALID_ARGUMENT"
+    assert log.send("t-000000000099") == "NOT_FOUND"
+
+
+def test_a_finished_flow_accepts_only_a_repetition(log):
+    log.send(flow_id := log.waiting_flow())
+    log.complete(log.take("flow"))
+    assert log.send(flow_id) == "existing"
+    assert log.send(flow_id, signal="other") == "TASK_FINISHED"
+    log.do(cancel_task={"task_id": (flow_id := log.waiting_flow())})
+    assert log.send(flow_id) == "TASK_FINISHED"
+
+
+def test_a_replay_does_not_restart_the_timer(log):
+    log.add_wait(flow := log.begin(), 1_000)
+    log.advance(600)
+    log.add_wait(flow, 1_000)
+    log.advance(400)
+    assert log.waits(flow.task_id) == {"verdict//signal": ("COMPLETED", b"")}
+
+
+def test_a_signal_ends_only_the_sleeps_that_name_it(log):
+    flow = log.begin()
+    for sleep, signal in (("first", "verdict"), ("other", "reply"), ("plain", "")):
+        log.add_wait(flow, sleep=sleep, signal=signal)
+    log.send(flow.task_id)
+    log.add_wait(flow, sleep="later")
+    assert log.waits(flow.task_id) == {
+        "first//sleep": ("COMPLETED", b"1"),
+        "other//sleep": ("SCHEDULED", b""),
+        "plain//sleep": ("SCHEDULED", b""),
+        "verdict//signal": ("COMPLETED", b"yes"),
+        "later//sleep": ("COMPLETED", b"1"),
+    }
+
+
+def test_a_signal_may_follow_the_end_of_a_sleep(log):
+    flow_id = log.waiting_flow(sleep="first")
+    log.advance(HOUR_MS)
+    assert log.send(flow_id) == "stored"
+    log.add_wait(log.take("flow"), sleep="first")
+    assert log.waits(flow_id)["first//sleep"] == ("COMPLETED", b"")
+
+
+def test_a_wait_keeps_its_end_through_cancel_and_requeue(log):
+    log.cancel_and_requeue(flow_id := log.waiting_flow(), HOUR_MS - 500)
+    log.add_wait(flow := log.take("flow"))
+    log.suspend(flow)
+    log.advance(499)
+    assert log.state(flow_id) == "BLOCKED"
+    log.advance(1)
+    assert log.state(flow_id) == "PENDING"
+
+
+@pytest.mark.parametrize(
+    ("pause_ms", "outcome", "result"), [(10, "stored", b"yes"), (HOUR_MS, "SIGNAL_EXPIRED", b"")]
+)
+def test_a_signal_may_come_before_a_requeued_flow_waits_again(log, pause_ms, outcome, result):
+    log.cancel_and_requeue(flow_id := log.waiting_flow(), pause_ms)
+    assert log.send(flow_id) == outcome
+    log.add_wait(log.take("flow"))
+    assert log.send(flow_id) == outcome.replace("stored", "existing")
+    log.advance(1)
+    assert log.waits(flow_id) == {"verdict//signal": ("COMPLETED", result)}
+
+
+@pytest.mark.parametrize(("pause_ms", "result"), [(10, b"1"), (HOUR_MS, b"")])
+def test_a_cancelled_sleep_ends_by_what_came_first(log, pause_ms, result):
+    log.cancel_and_requeue(flow_id := log.waiting_flow(sleep="first"), pause_ms)
+    log.send(flow_id)
+    log.add_wait(log.take("flow"), sleep="first")
+    assert log.waits(flow_id)["first//sleep"] == ("COMPLETED", result)
+
+
+def test_a_requeue_from_the_start_discards_signals(log):
+    log.send(flow_id := log.waiting_flow())
+    log.cancel_and_requeue(flow_id, from_start=True)
+    log.add_wait(log.take("flow"))
+    assert log.waits(flow_id) == {"verdict//signal": ("SCHEDULED", b"")}
+    assert log.send(flow_id, b"no") == "stored"
+
+
+def test_a_wait_that_an_operator_cancels_wakes_its_flow_and_is_requeued_with_it(log):
+    flow_id = log.waiting_flow()
+    log.do(cancel_task={"task_id": log.children(flow_id).tasks[0].task_id})
+    assert log.send(flow_id) == "SIGNAL_EXPIRED"
+    log.fail(log.take("flow"), permanent=True)
+    log.do(requeue_task={"task_id": flow_id})
+    assert log.states() == "BLOCKED SCHEDULED"
+    assert log.send(flow_id) == "stored"
+
+
+def test_a_completed_flow_leaves_no_wait_behind(log):
+    log.add_wait(flow := log.begin())
+    log.spawn(flow, 1)
+    log.complete(flow)
+    assert log.states() == "COMPLETED CANCELLED PENDING"
+
+
+def test_a_flow_cancels_its_children_and_may_add_them_again(log):
+    log.spawn(flow := log.begin(), 3)
+    log.add_wait(flow)
+    log.complete(log.take("part"))
+    keys = ["0", "1", "unknown", "verdict//signal"]
+    log.do(cancel_child_tasks=log.held(flow, idempotency_keys=keys))
+    assert log.states() == "CLAIMED COMPLETED CANCELLED PENDING CANCELLED"
+    log.spawn(flow, 3)
+    log.add_wait(flow)
+    assert log.states() == "CLAIMED COMPLETED PENDING PENDING SCHEDULED"
+    log.suspend(flow)
+    assert log.refuse(cancel_child_tasks=log.held(flow)).reason == "STALE_CLAIM"
+    assert log.add_wait(flow) == "STALE_CLAIM"
+
+
+def test_a_child_with_the_key_of_a_wait_is_no_signal(log):
+    flow = log.begin()
+    child = {"task_type": "part", "idempotency_key": "verdict//signal"}
+    log.do(enqueue_child_tasks=log.held(flow, tasks=[child]))
+    assert log.send(flow.task_id) == log.add_wait(flow) == "IDEMPOTENCY_KEY_REUSED"
+
+
+@pytest.mark.parametrize(("waits", "requeued"), [(False, 1), (True, 0)])
+def test_only_the_flows_own_wait_shows_that_it_has_used_a_failure(log, waits, requeued):
+    flow_id = log.map(log.begin(), 1)
+    log.fail(log.take("part"), permanent=True)
+    flow = log.take("flow")
+    if waits:
+        log.add_wait(flow)
+    log.send(flow_id)
+    log.send(flow_id, signal="other")
+    log.fail(flow, permanent=True)
+    assert log.do(requeue_task={"task_id": flow_id}).tasks.requeued_children == requeued
+
+
+def test_bulk_actions_treat_a_wait_as_a_part_of_its_flow(log):
+    flow_id = log.waiting_flow()
+    _, [step] = bulk(log, "CANCEL", state="TASK_STATE_SCHEDULED")
+    assert (step.count, step.skipped_children) == (0, 1)
+    _, [step] = bulk(log, "CANCEL", task_type="flow")
+    assert log.states() == "CANCELLED CANCELLED"
+    bulk(log, "REQUEUE", cancel_id=step.cancel_id)
+    assert log.states() == "PENDING SCHEDULED"
+    log.send(flow_id)
+    bulk(log, "DELETE", state="TASK_STATE_COMPLETED")
+    assert log.waits(flow_id) == {"verdict//signal": ("COMPLETED", b"yes")}
+    bulk(log, "CANCEL", task_type="flow")
+    bulk(log, "DELETE", task_type="flow")
+    assert log.states() == ""
+
+
+def test_a_wait_costs_nothing_and_needs_no_room_in_a_budget(log):
+    log.do(put_budget={"account": "oak", "cap_micros": 100})
+    log.add_wait(flow := log.begin(account="oak"))
+    log.do(release_task=log.held(flow, wait_for_children=True, usage={"cost_micros": 100}))
+    before = log.budget()
+    log.advance(HOUR_MS)
+    assert log.waits(flow.task_id) == {"verdict//signal": ("COMPLETED", b"")}
+    assert log.budget() == before
+
+
+def test_waits_take_no_place_in_a_full_queue():
+    log = WaitLog(("task.max_pending", "8"))
+    flow_ids = [log.waiting_flow() for _ in range(8)]
+    assert log.refuse(enqueue_tasks={"tasks": [{"task_type": "flow"}]}).reason == "QUEUE_FULL"
+    assert log.send(flow_ids[0]) == log.send(flow_ids[0], signal="early") == "stored"
+    log.do(update_settings={"changes": [{"name": "task.max_pending", "value": "2"}]})
+    assert not log.spawn(flow := log.take("flow"), 1), "no wait would make room"
+    assert log.spawn(flow, 1, 1) == "QUEUE_FULL"
+    assert not log.add_wait(flow, sleep="pause", signal="")
+
+
+def test_signals_are_bounded_by_the_memory_of_tasks():
+    log = WaitLog(("task.max_mib", "16"))
+    flow_id, value = log.waiting_flow(), b"x" * MAX_SIGNAL_BYTES
+    outcomes = [log.send(flow_id, value, f"reply-{number}") for number in range(400)]
+    assert len(log.waits(flow_id)) == 1 + outcomes.count("stored")
+    assert outcomes[-1] == "QUEUE_FULL"
+    assert log.send(flow_id, value) == "stored", "a flow that waits must be able to end"
