@@ -6,7 +6,7 @@ from types import ModuleType
 
 import pytest
 
-from gaia_grpc.client import Client, Worker
+from gaia_grpc.client import Client, Retry, Worker
 from gaia_grpc.testing import Cluster
 from tests.support.patience import PATIENCE_S
 
@@ -47,3 +47,19 @@ async def test_a_flow_sleeps_without_its_worker(recipes):
             long, short = [await recipes.remind.enqueue(seconds) for seconds in (86_400, 0.1)]
             assert await short.result(timeout=PATIENCE_S) == "Your essay is due."
         assert "1 of its children" in (await client.tasks.explain(long.task_id)).explanation
+
+
+async def test_a_retry_reserves_the_seat_that_it_had_released(recipes):
+    statuses, store = [503, 200], {}
+
+    def respond(request):
+        choice = {"index": 0, "message": {"role": "assistant", "content": "Welcome"}}
+        return httpx.Response(statuses.pop(0), json={"id": "1", "choices": [choice]})
+
+    async with httpx.AsyncClient(transport=httpx.MockTransport(respond)) as provider:
+        recipes.client = recipes.client.with_options(http_client=provider)
+        with pytest.raises(Retry):
+            await recipes.book.local("s1", store)
+        assert recipes.seats == set()
+        assert await recipes.book.local("s1", store) == "Welcome"
+    assert recipes.seats == {"s1"}

@@ -2,6 +2,7 @@
 
 import asyncio
 import math
+from collections import Counter
 from contextlib import suppress
 from enum import Enum, StrEnum
 from uuid import UUID, uuid4
@@ -10,7 +11,8 @@ import pytest
 from pydantic import BaseModel, Field
 
 from gaia_grpc.app import App, step
-from gaia_grpc.client import Fail
+from gaia_grpc.client import Fail, Retry
+from tests.support.virtual_time import in_virtual_time
 
 
 async def attempt(body, store=None):
@@ -172,3 +174,119 @@ async def test_changes_to_the_arguments_of_a_step_are_not_replayed():
         return history
 
     assert await attempt(body) == []
+
+
+class Steps:
+    """Each of the `flaky` steps fails in its first call."""
+
+    def __init__(self, *flaky):
+        self.flaky, self.calls, self.store = flaky, Counter(), {}
+
+    def __call__(self, name, delay_s=0):
+        return step(name, self._call, name, delay_s)
+
+    async def _call(self, name, delay_s) -> str:
+        is_first = not self.calls[name]
+        self.calls[name] += 1
+        await asyncio.sleep(delay_s if is_first else 0)
+        return await throw(OSError(name)) if is_first and name in self.flaky else name
+
+    async def send(self, prefix=""):
+        try:
+            await self(f"{prefix}mail")
+        except OSError:
+            await self(f"{prefix}mail again")
+
+    async def retried(self, body, error=OSError):
+        """Returns the steps that the second attempt has repeated."""
+        with pytest.raises(error):
+            await attempt(body, self.store)
+        await attempt(body, self.store)
+        return {name for name, count in self.calls.items() if count > 1}
+
+
+@pytest.mark.parametrize("is_nested", [False, True])
+async def test_a_retry_repeats_only_the_step_that_ended_the_attempt(is_nested, caplog):
+    steps = Steps("mail", "answer")
+
+    async def agent() -> None:
+        await steps.send()
+        await steps("answer")
+
+    body = (lambda: step("agent", agent)) if is_nested else agent
+    assert await steps.retried(body) == {"answer"}
+    assert not caplog.records
+
+
+async def test_a_failed_fallback_is_repeated_without_the_step_that_it_replaces():
+    steps = Steps("mail", "mail again")
+    assert await steps.retried(steps.send) == {"mail again"}
+
+
+@in_virtual_time
+async def test_a_concurrent_branch_keeps_an_error_only_if_it_has_continued():
+    steps = Steps("first", "second", "mail")
+
+    async def later():
+        await steps("slow", 5)
+        await steps.send()
+
+    async def body():
+        calls = steps("first"), steps("second", 1), later()
+        for each in await asyncio.gather(*calls, return_exceptions=True):
+            if isinstance(each, OSError):
+                raise each
+
+    assert await steps.retried(body) == {"first", "second"}
+
+
+@in_virtual_time
+async def test_a_retry_repeats_all_steps_that_one_timeout_has_cancelled():
+    steps = Steps("mail")
+
+    async def body():
+        await steps.send()
+        async with asyncio.timeout(1):
+            await asyncio.gather(*(steps(name, 60) for name in "abc"))
+
+    assert await steps.retried(body, TimeoutError) == set("abc")
+
+
+@in_virtual_time
+async def test_a_step_that_finished_while_the_final_error_was_handled_is_named(caplog):
+    steps = Steps("mail", "charge")
+
+    async def charge():
+        try:
+            await steps("charge")
+        finally:
+            await steps("release", 2)
+
+    async def body():
+        await steps.send()
+        await asyncio.gather(charge(), steps("sibling", 1))
+
+    assert await steps.retried(body) == {"charge"}
+    [warning] = caplog.messages
+    assert "the steps 'release' while" in warning
+
+
+async def test_a_retry_from_the_start_repeats_steps_and_children_once(caplog):
+    steps, flow = Steps("charge"), Fallback()
+
+    async def body():
+        await steps("reserve")
+        await flow.child.map("publish", ["seat"])
+        try:
+            await steps("charge")
+        except OSError as error:
+            await steps("release")
+            raise Retry(from_start=True) from error
+        await steps("confirm")
+
+    steps.flaky += ("confirm",)
+    with pytest.raises(Retry):
+        await attempt(body, steps.store)
+    await steps.retried(body)
+    assert steps.calls == {"reserve": 2, "charge": 2, "release": 1, "confirm": 2}
+    assert (flow.published, caplog.messages) == (["seat", "seat"], [])

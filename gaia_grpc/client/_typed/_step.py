@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import sys
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, ParamSpec, TypeVar, overload
 
@@ -41,7 +42,7 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
         return await value if inspect.isawaitable(value) else value
 
     if (run := current_run.get()) is not None:
-        return run.step(name, StepCodec(function, (*args, *kwargs.values())), call)
+        return run.step(name, StepCodec(function, (*args, *kwargs.values())), call, sys.exception())
     if current.get(None) is not None:
         raise Fail("steps are stored only in an async function of @app.task or @app.flow")
     return call()
