@@ -236,3 +236,33 @@ async def test_a_flow_without_steps_keeps_its_own_checkpoint():
         return current_job().previous_checkpoint.decode()
 
     assert await attempt(body) == "x"
+
+
+async def test_a_step_on_another_loop_fails_the_task_before_it_runs():
+    calls = []
+
+    def tool():
+        with suppress(Exception):
+            asyncio.run(step("mail", calls.append, "mail"))
+
+    with pytest.raises(Fail, match=r"'mail'.*event loop"):
+        await attempt(lambda: asyncio.to_thread(tool))
+    assert calls == []
+
+
+@in_virtual_time
+async def test_a_replay_that_waits_in_vain_names_semaphores(caplog):
+    slots = iter([asyncio.Semaphore(2), asyncio.Semaphore(1)])
+
+    async def ask(name, semaphore):
+        async with semaphore:
+            await step(name, echo, name, 1)
+
+    async def body():
+        semaphore = next(slots)
+        await asyncio.gather(ask("a", semaphore), ask("b", semaphore))
+        await wait()
+
+    await attempt(body)
+    [warning] = caplog.messages
+    assert "semaphore" in warning

@@ -13,6 +13,7 @@ from gaia_grpc.app import App, step
 from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, new_task
 from gaia_grpc.errors import (
     ConfigError,
+    FailedPreconditionError,
     PermissionDeniedError,
     ResourceExhaustedError,
     TaskCancelledError,
@@ -345,3 +346,69 @@ async def test_a_step_that_finds_no_room_waits_and_is_not_paid_again(rig, monkey
     async with rig.worker():
         task = await rig.run(grade, "ice")
     assert (task.result, rig.calls, refusals) == (b'{"text":"ICE"}', {"ice": 1}, [])
+
+
+async def test_a_remote_task_is_not_served_and_its_wrong_result_is_its_own_error(rig):
+    square = rig.app.remote("square", int, int)
+
+    @rig.app.flow("squares")
+    async def squares(numbers: list[int]) -> list[int | str]:
+        results = await square.map("all", numbers)
+        return [each if isinstance(each, int) else each.message for each in results]
+
+    other = Worker(rig.client, name="other")
+    other.task("square")(lambda job: b"four" if job.payload == b"2" else b"9")
+    async with rig.worker(), other:
+        task = await rig.run(squares, [2, 3])
+    wrong, right = JSON.decode(task.result)
+    child = await anext(rig.tasks.list(parent=task))
+    assert (wrong.partition(":")[0], right) == (
+        f"task {child.task_id} (square) has a wrong result",
+        9,
+    )
+
+
+async def test_a_worker_warns_about_a_placeholder(rig, caplog):
+    @rig.app.task("mail")
+    async def mail(to: str) -> None:
+        """Another worker sends it."""
+        ...  # noqa: PIE790
+
+    @rig.app.task("nothing")
+    async def nothing(_: None) -> None:
+        pass
+
+    await rig.app.register(Worker(rig.client, name="w"))
+    [warning] = [each for each in caplog.messages if "`...`" in each]
+    assert "app.remote('mail'" in warning
+
+
+@pytest.mark.parametrize("is_wrapped", [False, True])
+async def test_a_step_stores_a_handle(rig, is_wrapped):
+    @rig.app.task("double")
+    async def double(number: int) -> int:
+        rig.calls["double"] += 1
+        return 2 * number
+
+    @rig.app.task("start")
+    async def start(number: int) -> int:
+        enqueue = (lambda at: double.enqueue(at)) if is_wrapped else double.enqueue
+        handle = await step("start", enqueue, number)
+        if current_job().attempt == 1:
+            raise OSError
+        return await handle.result()
+
+    async with rig.worker(concurrency=2):
+        assert (await rig.run(start, 4)).result == b"8"
+    assert rig.calls == {"double": 1}
+
+
+async def test_a_checkpoint_on_another_loop_does_not_lose_the_claim(rig):
+    @rig.app.task("save")
+    async def save(_: None) -> bool:
+        with pytest.raises(FailedPreconditionError, match="event loop"):
+            await asyncio.to_thread(asyncio.run, current_job().checkpoint(b"x"))
+        return current_job().lost
+
+    async with rig.worker():
+        assert (await rig.run(save, None)).result == b"false"

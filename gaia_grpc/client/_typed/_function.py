@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import ast
 import inspect
+import textwrap
 from collections.abc import Awaitable, Callable
 from typing import Any, TypeVar
 
@@ -58,6 +60,18 @@ class TaskFunction:
             return self.result.encode(result)
         except InvalidArgumentError as error:
             raise Fail(f"the result: {error.message}", error_type="TypeError") from None
+
+
+def is_placeholder(function: Callable[..., Any]) -> bool:
+    """Returns whether the body is only `...`, perhaps after a docstring."""
+    try:
+        definition = ast.parse(textwrap.dedent(inspect.getsource(function))).body[0]
+    except (OSError, TypeError, SyntaxError, IndexError):
+        return False
+    if not isinstance(definition, ast.FunctionDef | ast.AsyncFunctionDef):
+        return False
+    body = definition.body[ast.get_docstring(definition) is not None :]
+    return list(map(ast.unparse, body)) == ["..."]
 
 
 def _find(kind: type[E], error: Exception) -> E | None:

@@ -20,6 +20,7 @@ from gaia_grpc.client._typed._annotations import classes_in, has_generic_model
 from gaia_grpc.client._typed._changes import Changes
 from gaia_grpc.client._typed._codec import ordered_json, report, return_codec, undecodable
 from gaia_grpc.client._typed._models import SDK_METADATA, Models
+from gaia_grpc.client._typed._stored_handles import StorableHandle, load_handle, store_handle
 from gaia_grpc.errors import InvalidArgumentError, UndecodableError
 
 
@@ -28,7 +29,7 @@ class StepCodec:
 
     def __init__(self, function: Callable[..., Any], arguments: Iterable[Any] = ()) -> None:
         """The `arguments` may have the class of the value, as in `extract(Mark)`."""
-        self._codec = return_codec(function)
+        self._function, self._codec = function, return_codec(function)
         self._hint = self._codec.hint if self._codec else Any
         self._name = getattr(function, "__qualname__", type(function).__name__)
         self._arguments = arguments
@@ -41,6 +42,8 @@ class StepCodec:
 
     def store(self, value: Any) -> dict[str, Any]:
         """Returns the keys for the step's line."""
+        if isinstance(value, StorableHandle):
+            return store_handle(value)
         try:
             entry = {"value": self._codec.dump(value) if self._codec else _plain_json(value)}
             changes = self._changes(value, entry)
@@ -101,6 +104,8 @@ class StepCodec:
 
     def load(self, entry: dict[str, Any]) -> Any:
         """Returns a new copy of the stored value."""
+        if "handle" in entry:
+            return load_handle(entry, self._function)
         checked, self._checked = self._checked, None
         if checked and checked[0] is entry["value"] and "models" not in entry:
             return checked[1]
