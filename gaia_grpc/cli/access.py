@@ -54,7 +54,7 @@ from gaia_grpc.errors import AlreadyExistsError, ConfigError, GaiaError, NotFoun
 
 RETIRE = "7d"
 """Time for which the old tokens of a renewed principal still work."""
-ROLES = ("operator", "teacher", "worker", "app", "reader", "door")
+ROLES = ("operator", "teacher", "worker", "app", "reader", "door", "caller")
 
 TOOLS = """\
 export GAIA_TOKEN="$(gaia access show {file} --token)"
@@ -96,6 +96,12 @@ LmsOnlyOption = Annotated[
         help="Restrict a door to the people whose ids have its prefixes.",
     ),
 ]
+TaskTypesOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--task-type", metavar="TYPE", help="A type that the caller may enqueue; repeatable."
+    ),
+]
 StudentOption = Annotated[
     str, typer.Option("--student", metavar="ID", help="Restrict the app to this one student.")
 ]
@@ -127,6 +133,7 @@ def add(
     prefixes: PrefixesOption = None,
     lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
+    task_types: TaskTypesOption = None,
     label: Annotated[
         str, typer.Option("--label", help="A label for the token, such as the name of its device.")
     ] = "",
@@ -143,6 +150,8 @@ def add(
     """
     if role not in ROLES:
         raise ConfigError(f"--role: {role!r} is not one of {', '.join(ROLES)}")
+    if role == "caller" and not task_types:
+        raise ConfigError("a caller needs --task-type for each type that it may enqueue")
     if count and folder is None:
         raise ConfigError("--count needs --to DIR for the files")
     names = _numbered(name, count or 0)
@@ -154,6 +163,7 @@ def add(
         all_classrooms=all_classrooms,
         id_prefixes=prefixes or (),
         lms_only=lms_only,
+        task_types=task_types or (),
     )
     lifetime = parse_duration("--expires", expires)
     page = page_of(wanted.role, pages) if link else None
@@ -240,9 +250,10 @@ def set_classrooms(
     prefixes: PrefixesOption = None,
     lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
+    task_types: TaskTypesOption = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
-    """Change the classrooms of an app, or the prefixes and rights of a door.
+    """Change the classrooms of an app, the task types of a caller, or the rights of a door.
 
     Its tokens stay valid.
     """
@@ -257,6 +268,7 @@ def set_classrooms(
             all_classrooms=all_classrooms,
             id_prefixes=prefixes or (() if lms_only is None else known.id_prefixes),
             lms_only=lms_only,
+            task_types=task_types or (),
         )
         answer = await client.call(lambda peer: peer.access.PutPrincipal, request)
         print(f"{name}: {', '.join(_reach(answer.principal)) or 'no classrooms'}")
@@ -442,7 +454,9 @@ async def _issue(client: Client, request: access_pb2.IssueCredentialRequest) -> 
 
 
 def _reach(principal: access_pb2.Principal) -> list[str]:
-    """Returns the classrooms of an app, or the prefixes of a door."""
+    """Returns the classrooms of an app, the task types of a caller, or the prefixes of a door."""
+    if principal.task_types:
+        return list(principal.task_types)
     if principal.all_classrooms:
         return ["all classrooms"]
     only = "only " if principal.lms_only else ""

@@ -25,6 +25,7 @@ from gaia_grpc.benchmarks.figures import peak_resident_mb
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.services.registry import SERVICES
 from gaia_grpc.web.doors.gateway import LEFT_OUT, PACKAGES, public_methods
+from tests.services.test_callers import CLOSED
 from tests.support.doors import PUBLISH, Chunks, batch, fetch, open_doors
 from tests.support.node import run_tool
 from tests.support.pages import ROOT
@@ -156,6 +157,18 @@ async def test_connect_web_carries_values_and_details(doors, call, encoding):
     for name in ("EnqueueTask", "WatchTasks"):
         nobody = await call(encoding, TASKS + name, {}, "")
         assert (nobody["code"], nobody["reason"]) == (16, "UNAUTHENTICATED")
+
+
+async def test_a_caller_gets_only_its_rpcs_and_its_tasks_over_http(doors, call):
+    token = await doors.add("shop", access_pb2.ROLE_CALLER, task_types=["essay"])
+    encoding = ENCODINGS[0]
+    for path in sorted(CLOSED & METHODS.keys()):
+        assert (await call(encoding, path, {}, token))["reason"] == "ROLE", path
+    own = (await call(encoding, f"{TASKS}EnqueueTask", {"taskType": "essay"}, token))["answer"]
+    other = (await doors.client.tasks.enqueue("essay")).task
+    for task_id, reason in ((own["task"]["taskId"], None), (other.task_id, "NOT_FOUND")):
+        outcome = await call(encoding, f"{TASKS}CancelTask", {"taskId": task_id}, token)
+        assert outcome.get("reason") == reason
 
 
 @pytest.mark.parametrize("protocol", ["connect", "grpcweb"])

@@ -9,7 +9,7 @@ from contextlib import closing
 from gaia.batch.v1 import batch_pb2
 
 from gaia_grpc.errors import FieldViolation, OutcomeUnknownError, UnimplementedError
-from gaia_grpc.services.access.rights import EVERYBODY, WORKER
+from gaia_grpc.services.access.rights import CALLER, EVERYBODY, WORKER
 from gaia_grpc.services.batches.single import CallContext, failed, perform
 from gaia_grpc.services.batches.stream import CallStream, Parts
 from gaia_grpc.services.methods import Service, rpc
@@ -86,7 +86,7 @@ class BatchService(Service):
         self._handlers = {path: parts.handlers[path] for path in parts.batched}
         self._parts = parts
 
-    @rpc(WORKER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY, bulk=True)
+    @rpc(WORKER, CALLER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY, bulk=True)
     async def RunBatch(
         self, request: batch_pb2.RunBatchRequest, context: Context
     ) -> batch_pb2.RunBatchResponse:

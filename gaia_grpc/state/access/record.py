@@ -20,7 +20,8 @@ WORKER: Final = access_pb2.ROLE_WORKER
 APP: Final = access_pb2.ROLE_APP
 READER: Final = access_pb2.ROLE_READER
 DOOR: Final = access_pb2.ROLE_DOOR
-ROLES: Final = (OPERATOR, TEACHER, WORKER, APP, READER, DOOR)
+CALLER: Final = access_pb2.ROLE_CALLER
+ROLES: Final = (OPERATOR, TEACHER, WORKER, APP, READER, DOOR, CALLER)
 
 Role: TypeAlias = access_pb2.Role.ValueType
 ID_PREFIX: Final = "c-"
@@ -83,6 +84,7 @@ class Principal:
     all_classrooms: bool = False
     id_prefixes: tuple[str, ...] = ()
     lms_only: bool = False
+    task_types: tuple[str, ...] = ()
 
     def acts_for(self, *ids: str) -> bool:
         """Returns False for a door of an LMS unless all ids are that LMS's."""
@@ -99,6 +101,7 @@ class Principal:
             all_classrooms=self.all_classrooms,
             id_prefixes=self.id_prefixes,
             lms_only=self.lms_only,
+            task_types=self.task_types,
             credentials=[each.message() for each in self.credentials] if credentials else (),
             create_time=timestamp(self.create_ms),
             created_by=self.created_by,
@@ -116,6 +119,7 @@ class Principal:
             all_classrooms=self.all_classrooms,
             id_prefixes=self.id_prefixes,
             lms_only=self.lms_only,
+            task_types=self.task_types,
             create_ms=self.create_ms,
             created_by=self.created_by,
             credentials=[
@@ -154,6 +158,7 @@ def decode_principal(data: bytes) -> Principal:
         all_classrooms=stored.all_classrooms,
         id_prefixes=tuple(stored.id_prefixes),
         lms_only=stored.lms_only,
+        task_types=tuple(stored.task_types),
         create_ms=stored.create_ms,
         created_by=stored.created_by,
         credentials=tuple(

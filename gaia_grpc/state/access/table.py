@@ -19,6 +19,7 @@ from gaia_grpc.state.access.invitations import Invitations, check_digest, check_
 from gaia_grpc.state.access.lms import LmsTable
 from gaia_grpc.state.access.record import (
     APP,
+    CALLER,
     DOOR,
     OPERATOR,
     ROLES,
@@ -30,7 +31,13 @@ from gaia_grpc.state.access.record import (
     signed_in_id,
 )
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import DOORS_LEVEL, LEAVING_LEVEL, PROBATION_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import (
+    CALLER_LEVEL,
+    DOORS_LEVEL,
+    LEAVING_LEVEL,
+    PROBATION_LEVEL,
+    SHARES_LEVEL,
+)
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import refused
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -99,7 +106,7 @@ class AccessTable:
     # --- commands
 
     def put(self, body: command_pb2.PutPrincipal) -> command_pb2.CommandResult:
-        """Creates a principal, or changes its classrooms, its student and its prefixes."""
+        """Creates a principal, or changes its classrooms, its student, prefixes and task types."""
         self._check_secure()
         classrooms = tuple(sorted(set(body.classroom_ids)))
         teacher_id = body.teacher_id
@@ -113,7 +120,10 @@ class AccessTable:
         if self._context.feature_level < SHARES_LEVEL or not body.HasField("lms_only"):
             # A program that does not know the field must not widen a door.
             body.lms_only = known is not None and known.lms_only and body.role == DOOR
-        _check_fields(body, classrooms, has_doors)
+        has_callers = self._context.feature_level >= CALLER_LEVEL
+        if not has_callers:
+            body.ClearField("task_types")
+        _check_fields(body, classrooms, has_doors, has_callers)
         if known is None:
             self._check_room()
             known = self._new(body.principal_id, body.role, teacher_id)
@@ -126,6 +136,7 @@ class AccessTable:
             all_classrooms=body.all_classrooms,
             id_prefixes=tuple(sorted(set(body.id_prefixes))),
             lms_only=body.lms_only,
+            task_types=tuple(sorted(set(body.task_types))),
         )
         self._store(record)
         return command_pb2.CommandResult(principal=record.message())
@@ -483,13 +494,16 @@ class AccessTable:
 
 
 def _check_fields(
-    body: command_pb2.PutPrincipal, classrooms: tuple[str, ...], has_doors: bool
+    body: command_pb2.PutPrincipal, classrooms: tuple[str, ...], has_doors: bool, has_callers: bool
 ) -> None:
     """Raises `Refused` for a field that the role does not have, or lacks."""
     if not body.principal_id:
         raise refusal.invalid("principal_id", "principal_id is empty")
-    if body.role not in ROLES or (body.role == DOOR and not has_doors):
+    is_too_new = (body.role == DOOR and not has_doors) or (body.role == CALLER and not has_callers)
+    if body.role not in ROLES or is_too_new:
         raise refusal.invalid("role", "role is not set")
+    if (body.role == CALLER) != bool(body.task_types):
+        raise refusal.invalid("task_types", "a caller needs task types, and no other role has any")
     if body.teacher_id and body.role != TEACHER:
         raise refusal.invalid("teacher_id", "only a teacher has a teacher_id")
     if body.id_prefixes and body.role != DOOR:

@@ -15,12 +15,20 @@ from dataclasses import KW_ONLY, dataclass
 from enum import Enum, auto
 from typing import Final
 
-from gaia.access.v1.access_pb2 import ROLE_APP, ROLE_DOOR, ROLE_READER, ROLE_TEACHER, ROLE_WORKER
+from gaia.access.v1.access_pb2 import (
+    ROLE_APP,
+    ROLE_CALLER,
+    ROLE_DOOR,
+    ROLE_READER,
+    ROLE_TEACHER,
+    ROLE_WORKER,
+)
 from gaia.command.v1 import command_pb2, query_pb2
 
 from gaia_grpc.errors import invariant
 
-_ALL_ROLES: Final = (ROLE_APP, ROLE_DOOR, ROLE_READER, ROLE_TEACHER, ROLE_WORKER)
+_ALL_ROLES: Final = (ROLE_APP, ROLE_CALLER, ROLE_DOOR, ROLE_READER, ROLE_TEACHER, ROLE_WORKER)
+_TASK_READERS: Final = (ROLE_CALLER, ROLE_DOOR, ROLE_READER, ROLE_WORKER)
 
 
 class Check(Enum):
@@ -38,7 +46,11 @@ class Check(Enum):
     SESSION = "the session is the caller's, or becomes so", ROLE_WORKER
     READS_SESSION = "the session is no other principal's", ROLE_WORKER
     SESSION_NAME = "no other principal's failed session has the name", ROLE_WORKER
-    TASK = "the task is the caller's, or becomes so", ROLE_WORKER
+    TASK = "the task is the principal's, or becomes a worker's", ROLE_WORKER, ROLE_CALLER
+    NEW_TASKS = "the role `caller` has each type, and each dependency", ROLE_WORKER, ROLE_CALLER
+    READS_TASK = "the role `caller` owns the task; other roles share all", *_TASK_READERS
+    WATCHES_TASK = "READS_TASK, for the task that the filter names", *_TASK_READERS
+    CHILDREN = "READS_TASK, for the parent that the list names", *_TASK_READERS
     SCHEDULE = "the handler refuses another principal's schedule", ROLE_WORKER
     LOCK = "the lock is the caller's, or becomes so", ROLE_WORKER
     WAIT = "the peer names the wait that the same call has begun", ROLE_WORKER
@@ -139,7 +151,7 @@ COMMANDS: Final[Mapping[str, Command]] = {
     "register_session": Command(1, Check.SESSION_NAME),
     "record_heartbeats": Command(1, Check.EACH_ITEM, Scope.ENDING),
     "deregister_session": Command(1, Check.SESSION, Scope.ENDING, costly=True),
-    "enqueue_tasks": Command(1, Check.SHARED),
+    "enqueue_tasks": Command(1, Check.NEW_TASKS),
     "enqueue_child_tasks": Command(27, Check.SESSION, Scope.ENDING),
     "cancel_child_tasks": Command(29, Check.SESSION, Scope.ENDING, costly=True),
     "add_wait": Command(29, Check.SESSION, Scope.ENDING),
@@ -243,14 +255,14 @@ QUERIES: Final[Mapping[str, Query]] = {
     "list_sessions": Query(1, Check.SHARED, chunk=(100, "sessions")),
     "score_sessions": Query(1, Check.SHARED),
     "watch_sessions": Query(1, Check.SHARED),
-    "get_task": Query(1, Check.SHARED),
-    "list_tasks": Query(1, Check.SHARED, chunk=(100, "tasks")),
-    "watch_tasks": Query(1, Check.SHARED),
+    "get_task": Query(1, Check.READS_TASK),
+    "list_tasks": Query(1, Check.CHILDREN, chunk=(100, "tasks")),
+    "watch_tasks": Query(1, Check.WATCHES_TASK),
     "get_queue_stats": Query(1, Check.SHARED),
     "explain_assignment": Query(1, Check.SHARED),
     "list_task_policies": Query(1, Check.SHARED, chunk=(100, "policies")),
     "count_tasks": Query(26, Check.OPERATOR),
-    "watch_output": Query(26, Check.SHARED),
+    "watch_output": Query(26, Check.READS_TASK),
     "list_schedules": Query(1, Check.SHARED, chunk=(20, "schedules")),
     "due_schedules": Query(1, Check.PEER),
     "list_limits": Query(1, Check.SHARED, chunk=(100, "limits")),

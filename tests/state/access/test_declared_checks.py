@@ -3,20 +3,28 @@
 from dataclasses import replace
 
 import pytest
-from gaia.access.v1.access_pb2 import ROLE_DOOR
+from gaia.access.v1.access_pb2 import ROLE_CALLER, ROLE_DOOR
 
 from gaia_grpc.errors import InvariantError
 from gaia_grpc.state.base.declarations import COMMANDS, QUERIES, Check, Query, Scope
 from tests.state.access.school import APP, READER, TEACHER, WORKER, with_class
 from tests.state.harness import command
 
-CALLERS = {APP: "tablets", READER: "page", TEACHER: "kim", WORKER: "w1", ROLE_DOOR: "door"}
+CALLERS = {
+    APP: "tablets",
+    READER: "page",
+    TEACHER: "kim",
+    WORKER: "w1",
+    ROLE_DOOR: "door",
+    ROLE_CALLER: "shop",
+}
 
 
 def send_as_each_role(name):
     school = with_class()
     school.do(put_school={"school_id": "oak"})
     school.add("door", ROLE_DOOR, id_prefixes=["lms:"], lms_only=True)
+    school.add("shop", ROLE_CALLER, task_types=["essay"])
     roles = (COMMANDS | QUERIES)[name].check.roles
     for caller in (*(CALLERS[role] for role in sorted(roles)), "pat"):
         with school.caller(caller):

@@ -46,6 +46,11 @@ class _RoleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Role.ValueType],
     the rosters in which all ids begin with one of its id_prefixes. From feature level 16. It also
     signs teachers in.
     """
+    ROLE_CALLER: _Role.ValueType  # 7
+    """Enqueues tasks of its task_types. It gets, watches, cancels and signals its own tasks, and
+    reads their output and children. The id of any other task gives NOT_FOUND. From feature level
+    29.
+    """
 
 class Role(_Role, metaclass=_RoleEnumTypeWrapper):
     """Role says which calls a principal may make."""
@@ -67,6 +72,11 @@ ROLE_DOOR: Role.ValueType  # 6
 the rosters in which all ids begin with one of its id_prefixes. From feature level 16. It also
 signs teachers in.
 """
+ROLE_CALLER: Role.ValueType  # 7
+"""Enqueues tasks of its task_types. It gets, watches, cancels and signals its own tasks, and
+reads their output and children. The id of any other task gives NOT_FOUND. From feature level
+29.
+"""
 Global___Role: _TypeAlias = Role  # noqa: Y015
 
 @_typing.final
@@ -86,6 +96,7 @@ class Principal(_message.Message):
     ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
     LMS_ONLY_FIELD_NUMBER: _builtins.int
+    TASK_TYPES_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name."""
     role: Global___Role.ValueType
@@ -116,6 +127,10 @@ class Principal(_message.Message):
     def id_prefixes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """What the ids in a door's own rosters begin with."""
 
+    @_builtins.property
+    def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Types of the tasks that a caller may enqueue."""
+
     def __init__(
         self,
         *,
@@ -130,10 +145,11 @@ class Principal(_message.Message):
         all_classrooms: _builtins.bool = ...,
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
         lms_only: _builtins.bool = ...,
+        task_types: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["create_time", b"create_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -392,6 +408,7 @@ class PutPrincipalRequest(_message.Message):
     ALL_CLASSROOMS_FIELD_NUMBER: _builtins.int
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
     LMS_ONLY_FIELD_NUMBER: _builtins.int
+    TASK_TYPES_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name; required."""
     role: Global___Role.ValueType
@@ -421,6 +438,10 @@ class PutPrincipalRequest(_message.Message):
         changes no roster. Other roles have none.
         """
 
+    @_builtins.property
+    def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Types of the tasks that a caller may enqueue, 1 to 100. Other roles have none."""
+
     def __init__(
         self,
         *,
@@ -433,10 +454,11 @@ class PutPrincipalRequest(_message.Message):
         all_classrooms: _builtins.bool = ...,
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
         lms_only: _builtins.bool | None = ...,
+        task_types: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "lms_only", b"lms_only"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__lms_only: _TypeAlias = _typing.Literal["lms_only"]  # noqa: Y015
     _WhichOneofArgType__lms_only: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only"]  # noqa: Y015
