@@ -39,14 +39,17 @@ def meta_crc(key: str, value: str) -> int:
     return zlib.crc32(f"{key}\0{value}".encode())
 
 
+REMEDY = (
+    "move the data directory away, remove this peer from the cluster (`gaia peers remove`), start "
+    "it again with --join, and add it (`gaia peers add`); if no other peer has the data, restore a "
+    "backup instead"
+)
+
+
 def damaged(where: str, what: str) -> StorageDamagedError:
     """Returns the error for all damage: the damage itself, and the only safe way out of it.
 
     A peer must not start with less than it has acknowledged. Its missing entries could have been
     the ones that made a majority (FAST'18, "Protocol-Aware Recovery").
     """
-    return StorageDamagedError(
-        f"{where}: {what}; this copy can't be trusted: move the data directory away, remove this "
-        "peer from the cluster and start it again with --join; if no other peer has the data, "
-        "restore a backup"
-    )
+    return StorageDamagedError(f"{where}: {what}; this copy can't be trusted: {REMEDY}")

@@ -24,6 +24,7 @@ from gaia_grpc.errors import StorageDamagedError
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
 from gaia_grpc.storage.api import SnapshotInfo
 from gaia_grpc.storage.files import File, ReadableFile, WritableFile
+from gaia_grpc.storage.rows import REMEDY
 
 MAGIC = b"GAIASNAP"
 FORMAT = 1
@@ -123,8 +124,7 @@ def check_file(file: ReadableFile, where: str) -> SnapshotInfo:
 def damaged_file(where: str, what: str) -> StorageDamagedError:
     """Returns the error for a damaged snapshot. The file is kept: it may be the last copy."""
     return StorageDamagedError(
-        f"{where}: {what}; this copy can't be trusted and nothing was deleted: move the data "
-        "directory away, remove this peer from the cluster and start it again with --join"
+        f"{where}: {what}; this copy can't be trusted and nothing was deleted: {REMEDY}"
     )
 
 

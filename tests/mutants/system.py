@@ -7,6 +7,15 @@ _DISKS = "tests/node/test_failing_disks.py::"
 MUTANTS = (
     Mutant(
         "system",
+        "a refused journal is deleted",
+        "gaia_grpc/storage/database.py",
+        "            if journal.has_lost_commits:\n",
+        "            if journal.has_lost_commits:\n"
+        "                sqlite3.connect(path).execute('PRAGMA page_count').connection.close()\n",
+        ("tests/storage/test_damage.py::test_a_refused_directory_stays_refused_for_each_reader",),
+    ),
+    Mutant(
+        "system",
         "elections have fixed timeouts",
         "gaia_grpc/raft/patience.py",
         "MAX_BACKOFF = 16\n",

@@ -24,7 +24,7 @@ from gaia.command.v1 import command_pb2, metrics_record_pb2
 from gaia_grpc.state.alerts.record import AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
-from gaia_grpc.state.base.commands import LIFE_LEVEL
+from gaia_grpc.state.base.commands import LIFE_LEVEL, STORES_NOTHING_LEVEL
 from gaia_grpc.state.base.context import (
     BEHIND,
     BUDGET_SPENT,
@@ -199,7 +199,7 @@ class OperationalAlerts:
             severity=severity,
             detected_at_ms=now_ms,
             occurrences=1,
-            explanation=text or explain(pattern, subject, 1),
+            explanation=text or explain(pattern, subject, 1, self._context.feature_level),
             pushed=True,
             pushed_at_ms=now_ms,
         )
@@ -233,7 +233,10 @@ class OperationalAlerts:
         alert = record.message()
         alert.occurrences = trouble.occurrences
         if trouble.pattern != CLOCK_SKIPPED:
-            alert.explanation = explain(trouble.pattern, trouble.subject, trouble.occurrences)
+            level = self._context.feature_level
+            alert.explanation = explain(
+                trouble.pattern, trouble.subject, trouble.occurrences, level
+            )
         return alert
 
     def _due(self, timeline_id: str, key: int | str, now_ms: int) -> None:
@@ -289,8 +292,8 @@ class OperationalAlerts:
         )
 
 
-def explain(pattern: str, subject: str, occurrences: int) -> str:
-    """The text of an alert."""
+def explain(pattern: str, subject: str, occurrences: int, level: int) -> str:
+    """The text of an alert at a feature level."""
     named = "further ones" if subject == THE_REST else subject
     if pattern == TASK_DEAD_LETTERED:
         return f"{occurrences} task(s) of the type {named} failed for good"
@@ -309,6 +312,8 @@ def explain(pattern: str, subject: str, occurrences: int) -> str:
     times = "" if occurrences == 1 else f" ({occurrences} times)"
     if pattern == SESSION_FAILED:
         return f"no heartbeat of the session {named} for session.failed_after{times}"
+    if level >= STORES_NOTHING_LEVEL:
+        return f"the member {named} does not respond, or stores nothing{times}; see `gaia doctor`"
     return f"the member {named} does not answer the leader{times}"
 
 

@@ -25,6 +25,18 @@ def dead_letter(lesson: Lesson, task_type: str, count: int) -> None:
     lesson.advance(1_000)
 
 
+def test_the_alert_of_a_lost_peer_names_its_disk_too_from_level_29():
+    texts = []
+    for level in (28, 29):
+        lesson = Lesson(level=level)
+        lesson.do(report_peer={"node_id": "n2", "lost": True})
+        texts += [each.explanation for each in lesson.alerts(kind="ALERT_KIND_OPERATIONAL")]
+    assert texts == [
+        "the member n2 does not answer the leader",
+        "the member n2 does not respond, or stores nothing; see `gaia doctor`",
+    ]
+
+
 def test_a_failed_session_is_an_alert_until_it_registers_again() -> None:
     lesson = Lesson()
     lesson.register("w1")

@@ -2,9 +2,11 @@
 
 import asyncio
 from functools import partial
+from itertools import count
 
 from gaia.alert.v1 import alert_pb2
 from gaia.answer.v1 import answer_pb2
+from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from tests.sim.system.users.scenario import has, listed, refused, same, scenario
@@ -48,28 +50,35 @@ async def failing_student(user):
     """Her errors are low among right answers, high in a row, and new trouble after a dismissal."""
     name, client, alerts = user.name, user.client, user.client.alerts
 
+    if user.world.plan.first_level:
+        return  # the cluster may still have the rule of an older level
+    sequences = count(1)
+
     async def answer(marks):
-        for mark in marks:
-            buffer.record({"x": "error", "o": "correct"}[mark])
-            await asyncio.sleep(0.003)
-        await buffer.flush(timeout=300)
+        # One batch, because delays can change the order of two batches' live times.
+        metrics = [
+            {"metric_type": {"x": "error", "o": "correct"}[each], "value": 1} for each in marks
+        ]
+        batch = metrics_pb2.MetricBatch(
+            source_id=name, source_epoch=1, sequence=next(sequences), classroom_id=name,
+            student_id=name, app_name="drill", metrics=metrics,
+        )  # fmt: skip
+        await client.metrics.publish([batch])
 
     async def severities():
         found = (await user.raw.call("ListAlerts", filter={"student_id": name})).alerts
         return {each.alert_id: each.severity for each in found if not each.resolved_at_ms}
 
-    buffer = client.metrics.buffer(student_id=name, app_name="drill", classroom_id=name)
-    with user.same_day(), user.lease(50):
-        async with buffer:
-            await answer("ooooooxoxoxo")
-            same(list((await severities()).values()), [alert_pb2.SEVERITY_LOW])
-            for _ in range(2):
-                await user.pause(1)
-                await answer("oxxxxx")
-                [(alert_id, severity)] = (await severities()).items()
-                assert severity >= alert_pb2.SEVERITY_HIGH
-                await alerts.resolve(alert_id, teacher_id=name)
-                same(await severities(), {})
+    with user.same_day(), user.lease(10):
+        await answer("ooooooxoxoxo")
+        same(list((await severities()).values()), [alert_pb2.SEVERITY_LOW])
+        for _ in range(2):
+            await asyncio.sleep(0.1)
+            await answer("oxxxxx")
+            [(alert_id, severity)] = (await severities()).items()
+            assert severity >= alert_pb2.SEVERITY_HIGH
+            await alerts.resolve(alert_id, teacher_id=name)
+            same(await severities(), {})
 
 
 @scenario
