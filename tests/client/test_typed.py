@@ -44,7 +44,7 @@ class Essay(pydantic.BaseModel):
 
 
 def test_the_public_names_are_pinned():
-    assert gaia_grpc.app.__all__ == ["App", "Task", "TaskHandle", "step"]
+    assert gaia_grpc.app.__all__ == ["App", "Signal", "Task", "TaskHandle", "sleep", "step"]
 
 
 @pytest.mark.parametrize(

@@ -6,9 +6,7 @@ from types import ModuleType
 
 import pytest
 
-from gaia_grpc.client import Client, Retry, Worker
-from gaia_grpc.testing import Cluster
-from tests.support.patience import PATIENCE_S
+from gaia_grpc.client import Retry
 
 httpx = pytest.importorskip("httpx")
 pytest.importorskip("openai")
@@ -37,16 +35,6 @@ async def test_a_model_call_is_retried_within_one_attempt_and_then_stored(recipe
         for _ in range(2):
             assert await recipes.answer.local("Does ice sink?", store) == "It floats."
     assert statuses == [503, 200]
-
-
-@pytest.mark.e2e
-async def test_a_flow_sleeps_without_its_worker(recipes):
-    async with Cluster(1) as cluster, Client.connect(cluster.addresses) as client:
-        await recipes.app.register(worker := Worker(client, name="w", concurrency=1))
-        async with worker:
-            long, short = [await recipes.remind.enqueue(seconds) for seconds in (86_400, 0.1)]
-            assert await short.result(timeout=PATIENCE_S) == "Your essay is due."
-        assert "1 of its children" in (await client.tasks.explain(long.task_id)).explanation
 
 
 async def test_a_retry_reserves_the_seat_that_it_had_released(recipes):

@@ -28,7 +28,8 @@ class Essay:
 
 
 class Rig:
-    def __init__(self, client):
+    def __init__(self, client, node=None):
+        self.node = node
         self.client, self.tasks = client, client.tasks
         self.app, self.calls = App(), Counter()
 
@@ -61,7 +62,7 @@ async def rig(serve):
         serve({"task.retry_base": "0ms"}) as peer,
         Client.connect(peer.address, discover_peers=False, timeout=TIMEOUT_S) as client,
     ):
-        yield Rig(client)
+        yield Rig(client, peer.node)
 
 
 async def test_any_caller_sends_plain_json_and_a_bad_payload_has_no_retry(rig):

@@ -1,0 +1,56 @@
+"""Finds the races that a flow can't decide as plain Python would.
+
+The cluster wakes a flow once all its waits have ended, and `Order` then returns them by the time of
+their ends. So a call that follows the earlier of two waits begins late, and may wrongly lose
+against the other one.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Collection
+
+from gaia_grpc.client._typed._order import Call, let_branches_run
+from gaia_grpc.client.attempts import LOG
+from gaia_grpc.client.jobs import Fail
+
+LATE_CALL = (
+    "%r has lost a race against %r, but it began late, since concurrent waits wait for each other. "
+    "Use sleep(..., unless=signal), or make each branch a child flow"
+)
+
+
+class Races:
+    def __init__(self) -> None:
+        self._earlier_calls: dict[Call, set[Call]] = {}
+        """For each wait, the calls that had begun when the first wait beside it returned."""
+        self._late_calls: dict[Call, Call] = {}
+        """Those that a wait has just overtaken, with that wait."""
+        self._expiries: set[asyncio.Task[None]] = set()
+
+    def note_return(self, wait: Call, calls: Collection[Call]) -> None:
+        """`calls` are all that have not returned yet."""
+        earlier = self._earlier_calls.pop(wait, None)
+        others = {each for each in calls if each is not wait}
+        for each in others:
+            if each.is_wait:
+                self._earlier_calls.setdefault(each, others)
+        if earlier is not None and (late := others - earlier):
+            self._late_calls.update(dict.fromkeys(late, wait))
+            self._expiries.add(expiry := asyncio.create_task(self._expire(late)))
+            expiry.add_done_callback(self._expiries.discard)
+
+    async def _expire(self, late: set[Call]) -> None:
+        """A later cancellation has another cause, such as a timeout."""
+        await let_branches_run()
+        for each in late:
+            self._late_calls.pop(each, None)
+
+    def refusal(self, abandoned: Collection[Call]) -> Fail | None:
+        """Returns the error if one of these calls has lost unfairly. Between maps it only warns."""
+        for call in abandoned:
+            if (winner := self._late_calls.pop(call, None)) is not None:
+                if winner.is_timed:
+                    return Fail(LATE_CALL % (call.name, winner.name))
+                LOG.warning(LATE_CALL, call.name, winner.name)
+        return None
