@@ -22,6 +22,7 @@ SHARED_CHANGES = {
     "locks release": "locks",
     "tasks policy delete": "task policies",
     "tasks policy put": "task policies",
+    "tasks signal": "the ids of tasks",
     "worker": "workers",
 }
 """The commands that affect all schools of a cell, and what the schools share."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 
 from gaia.common.v1.common_pb2 import Usage
 from gaia.task.v1 import task_pb2
@@ -18,14 +19,16 @@ from gaia_grpc.cli.output import (
     printable,
     time_text,
 )
-from gaia_grpc.common.task_parts import read_steps
+from gaia_grpc.common.task_parts import WAIT_TYPE, describe_wait, read_steps
 from gaia_grpc.errors import ConfigError
 
 STATES = "pending, scheduled, blocked, claimed, completed, failed or cancelled"
 
 
-def show_task(task: task_pb2.Task, json_output: bool) -> None:
-    """Prints a task, and its history if the answer has one."""
+def show_task(
+    task: task_pb2.Task, json_output: bool, children: Sequence[task_pb2.Task] = ()
+) -> None:
+    """Prints a task, the open waits among `children`, and its history if the answer has one."""
     if json_output:
         print_json(task)
         return
@@ -35,6 +38,7 @@ def show_task(task: task_pb2.Task, json_output: bool) -> None:
             ("task_id", task.task_id),
             ("type", task.task_type),
             ("state", state_text(task)),
+            *_wait_rows([task, *children]),
             ("priority", task.priority),
             ("affinity", task.affinity),
             ("retries", retries_text(task, " of ")),
@@ -98,6 +102,17 @@ def retries_text(task: task_pb2.Task, between: str) -> str:
 def usage_text(usage: Usage) -> str:
     tokens = f"{usage.input_tokens} tokens in, {usage.output_tokens} out"
     return f"{tokens}, cost {money_text(usage.cost_micros)}"
+
+
+def _wait_rows(tasks: Sequence[task_pb2.Task]) -> list[tuple[str, object]]:
+    return [
+        (
+            f"wait ({LOG_TIME}, UTC)",
+            f"{describe_wait(each.idempotency_key)} until {time_text(each.available_time)}",
+        )
+        for each in tasks
+        if each.task_type == WAIT_TYPE and each.state == task_pb2.TASK_STATE_SCHEDULED
+    ]
 
 
 def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import sys
+from collections.abc import Sequence
 from operator import attrgetter
 from typing import Annotated
 
@@ -45,6 +47,7 @@ from gaia_grpc.cli.task_view import (
     usage_text,
 )
 from gaia_grpc.client.task_results import result_of
+from gaia_grpc.common.task_parts import MAX_CHILDREN
 from gaia_grpc.errors import ConfigError
 
 app = typer.Typer(
@@ -168,10 +171,18 @@ def get_task(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Show one task with its finished steps, traceback and history."""
+    """Show one task with its waits, finished steps, traceback and history."""
     request = task_pb2.GetTaskRequest(task_id=task_id)
     task = ask(cluster, lambda peer: peer.tasks.GetTask, request).task
-    show_task(task, json_output)
+    children: Sequence[task_pb2.Task] = ()
+    if task.open_child_count and not json_output:
+        listing = task_pb2.ListTasksRequest(
+            parent_task_id=task_id, state=task_pb2.TASK_STATE_SCHEDULED
+        )
+        children = ask_all(
+            cluster, lambda peer: peer.tasks.ListTasks, listing, "tasks", MAX_CHILDREN
+        ).tasks
+    show_task(task, json_output, children)
 
 
 @app.command("enqueue")
@@ -261,6 +272,30 @@ def cancel_task(
     note_shared("the ids of tasks")
     request = task_pb2.CancelTaskRequest(task_id=task_id, reason=reason)
     show_task(ask(cluster, lambda peer: peer.tasks.CancelTask, request).task, json_output)
+
+
+@app.command("signal")
+def send_signal(
+    task_id: TaskArgument,
+    name: Annotated[str, typer.Argument(metavar="NAME")],
+    value: Annotated[
+        str, typer.Option(metavar="JSON", help="""The value, such as true or '{"mark": 2}'.""")
+    ],
+    cluster: ClusterOption = DEFAULT_CLUSTER,
+    json_output: JsonOption = False,
+) -> None:
+    """Send a signal to a flow, also before it waits. The first value stays."""
+    try:  # a value that the flow can't read would fail it, and can't be replaced
+        json.loads(encoded := value.encode())
+    except (ValueError, RecursionError) as error:
+        hint = "a text needs double quotes, as in '\"yes\"'"
+        raise ConfigError(f"--value is not JSON ({error}); {hint}") from error
+    request = task_pb2.SendSignalRequest(task_id=task_id, signal=name, value=encoded)
+    answer = ask(cluster, lambda peer: peer.tasks.SendSignal, request)
+    if json_output:
+        print_json(answer)
+    else:
+        print(f"{task_id} {'already had' if answer.existing else 'has'} the signal {name}")
 
 
 @app.command("wait")

@@ -1,6 +1,7 @@
 """The commands for steps and flows, on real peers."""
 
 import asyncio
+from datetime import timedelta
 
 import pytest
 from gaia.task.v1 import task_pb2
@@ -8,6 +9,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client import connect_blocking, task_filter
 from tests.support.failed_flow import fail_flow
 from tests.support.patience import PATIENCE_S
+from tests.support.waiting_flow import start_waiting_flow
 
 
 @pytest.fixture
@@ -83,3 +85,29 @@ def test_filters_report_the_children_that_they_skip(gaia, tasks, failed):
     tasks.requeue(failed[0], from_start=True)
     assert "skipped 1 child task whose flow" in gaia("tasks", "requeue", "--failed")[2]
     assert "1 of 1" in gaia("tasks", "requeue", "--failed", "--include-children")[1]
+
+
+def test_a_wait_is_shown_until_its_signal_is_sent(gaia, cluster3, tasks):
+    async def start():
+        async with cluster3.client(timeout=PATIENCE_S) as client:
+            return await start_waiting_flow(client)
+
+    flow = asyncio.run(start())
+    *_, wait = tasks.list(parent=flow)
+    end = wait.create_time.ToDatetime() + timedelta(days=3)
+    for task_id in (flow, wait.task_id):
+        assert (
+            f"waits for verdict until {end:%Y-%m-%d %H:%M:%S}" in gaia("tasks", "get", task_id)[1]
+        )
+    assert f"waits for verdict until {end:%Y-%m-%dT%H:%M:%S}Z" in gaia("tasks", "explain", flow)[1]
+    assert wait.task_id in gaia("tasks", "list", "--type", "gaia wait")[1]
+
+    send = ("tasks", "signal", flow, "verdict", "--value")
+    assert "--value is not JSON" in gaia(*send, "yes")[2]
+    assert gaia(*send, '"yes"')[:2] == (0, f"{flow} has the signal verdict\n")
+    assert gaia(*send, '"yes"')[:2] == (0, f"{flow} already had the signal verdict\n")
+    code, _, error = gaia(*send, '"no"')
+    assert (code, "has another value already" in error) == (1, True)
+    assert tasks.get(wait.task_id).task.result == b'"yes"'
+    assert tasks.get(flow).task.state == task_pb2.TASK_STATE_PENDING
+    assert "until" not in gaia("tasks", "get", flow)[1]

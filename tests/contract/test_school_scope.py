@@ -71,7 +71,7 @@ SHARED_READS = {
     "tasks": "list watch explain get wait output stats",
     "tasks policy": "list",
 }
-SHARED_CHANGES = {"": "worker", "locks": "release", "tasks policy": "put delete"}
+SHARED_CHANGES = {"": "worker", "locks": "release", "tasks": "signal", "tasks policy": "put delete"}
 
 
 def listed(*tables):

@@ -230,7 +230,7 @@ async def test_a_lock_is_lost_with_the_move(cells: TwoCells, school: str, client
 
 
 async def test_a_move_names_the_flows_that_stay_behind(cells, school, client, capsys):
-    await client.tasks.enqueue("left-flow")
+    left = await client.tasks.enqueue("left-flow")
     await cells.old.tasks.enqueue("left-flow")
     session = (await cells.old.sessions.register("flows", max_concurrent_tasks=2)).session
     claimed = await cells.old.tasks.claim(session.session_id, max_tasks=2, task_types=["left-flow"])
@@ -245,6 +245,10 @@ async def test_a_move_names_the_flows_that_stay_behind(cells, school, client, ca
         await cells.old.tasks.release(flow, wait_for_children=True)
     await move.move_school(cells.old, school, "south", Door(tuple(cells.south.addresses)))
     assert f"1 unfinished flow of {school} ({claimed.tasks[0].task_id})" in capsys.readouterr().err
+    await client.tasks.stats()  # other calls go south from now on
+    await client.tasks.send_signal(left, "verdict", b"yes")
+    children = cells.old.tasks.list(parent=claimed.tasks[0], with_results=True)
+    assert [each.result async for each in children] == [b"", b"yes"]
     for flow in claimed.tasks:
         await cells.old.tasks.cancel(flow)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 
 import pytest
 
@@ -13,6 +14,7 @@ from playwright.async_api import expect
 
 from gaia_grpc.client import Client, Pause, Usage, Worker, current_job, task_filter
 from tests.support.failed_flow import fail_flow
+from tests.support.waiting_flow import start_waiting_flow
 from tests.web.browser import check_access, use_sources, visit
 from tests.web.conftest import Site
 
@@ -124,6 +126,23 @@ async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
         await search.fill("t-999999")
         await search.press("Enter")
         await expect(page.locator("h1")).to_have_text("There is no task t-000000999999")
+
+
+async def test_a_waiting_flow_names_its_signal_and_its_end(site: Site) -> None:
+    flow = await start_waiting_flow(site.client)
+    async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:
+        page = operator.page
+        await expect(page.locator(".waits p")).to_have_text(
+            [re.compile(r"^Sleeps in first-day until .*\d"), re.compile("^Waits for verdict until")]
+        )
+        await check_access(page)
+        await page.screenshot(path="/tmp/sig_page.png")  # TMP
+        await page.locator("#children a").last.click()
+        await expect(page.locator(".waits p")).to_contain_text("its flow waits for verdict until")
+        await page.screenshot(path="/tmp/sig_page2.png")  # TMP
+        await page.locator(".properties a").first.click()
+        await expect(page.locator("tbody tr")).to_have_count(2)
+    await site.client.tasks.cancel(flow)
 
 
 async def test_a_failed_flow_leads_to_the_line_that_raised(site: Site) -> None:

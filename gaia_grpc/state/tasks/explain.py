@@ -13,8 +13,10 @@ from typing import TypeAlias
 from gaia.command.v1 import query_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.common.task_parts import describe_wait
 from gaia_grpc.state.base import page_tokens
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.sessions.record import HEALTHY, Session
 from gaia_grpc.state.sessions.score import NONE, affinity_score
 from gaia_grpc.state.sessions.table import SessionTable, explain
@@ -252,8 +254,7 @@ class TaskExplainer:
         if is_requeueing(task):
             return "blocked; its failed children are being requeued"
         if task.claim_token:
-            count = len(self._store.children.open_of(task.number))
-            return f"blocked; waits for {count} of its children to finish"
+            return f"blocked; {self._describe_children(task)}"
         extra = self._store.extras.get(task.number)
         waiting_for = extra.waiting_for if extra is not None else ()
         named = []
@@ -265,6 +266,21 @@ class TaskExplainer:
         if more:
             named.append(f"{more} more")
         return f"blocked; waits for {', '.join(named)} to be completed"
+
+    def _describe_children(self, parent: Task) -> str:
+        """Names the first open waits, and counts the other open children."""
+        numbers = sorted(self._store.children.open_of(parent.number))
+        children = filter(None, map(self._store.numbered, numbers))
+        waits = [each for each in children if each.is_wait]
+        parts = list(map(_describe_wait, waits[:MOST_NAMED]))
+        if (count := len(numbers) - len(parts)) or not parts:
+            parts.append(f"waits for {count} of its children to finish")
+        return "; ".join(parts)
+
+
+def _describe_wait(wait: Task) -> str:
+    end = timestamp(wait.available_ms // 1000 * 1000).ToJsonString()
+    return f"{describe_wait(wait.key[1] if wait.key else '')} until {end}"
 
 
 def _kind_of(session: Session) -> Kind:
@@ -294,6 +310,8 @@ def _aged_priority(task: Task, epoch: int) -> str:
 
 def _describe_scheduled(task: Task, now_ms: int) -> str:
     left_s = max(task.available_ms - now_ms, 0) / 1000
+    if task.is_wait:
+        return f"scheduled; its flow {_describe_wait(task)}; no worker claims it"
     if has_waiting_result(task):
         return "scheduled; its worker keeps the result until the queue has room (task.max_mib)"
     why = f"retry {task.retry_count} of {task.max_retries}" if task.retry_count else "delayed"

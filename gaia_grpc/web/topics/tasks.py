@@ -11,7 +11,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.common.durations import is_same_value
-from gaia_grpc.common.task_parts import read_entries, read_steps
+from gaia_grpc.common.task_parts import WAIT_TYPE, read_entries, read_steps
 from gaia_grpc.errors import (
     InvalidArgumentError,
     NotFoundError,
@@ -71,7 +71,7 @@ class TaskFeed(Feed):
     """One task, read with the visitor's rights. All sections are null if there is no such task.
 
     `task` has its history; `contents` and `output` have its bytes in a form for people; `related`
-    has its parent, dependencies and first children; `why` says which sessions would get it.
+    has its parent, dependencies, first children and waits; `why` says which sessions would get it.
     """
 
     sections = dict.fromkeys(("task", "contents", "output", "related", "why"), Shape.ONE)
@@ -125,7 +125,12 @@ class TaskFeed(Feed):
         children: dict[str, Any] = {}
         for state in map(task_pb2.TaskState.Value, CHILD_ORDER) if task.child_count else ():
             children |= await _first_tasks(self._client, MAX_CHILDREN, parent=task, state=state)
+        scheduled: dict[str, Any] = {}
+        if task.open_child_count:
+            state = task_pb2.TASK_STATE_SCHEDULED
+            scheduled = await _first_tasks(self._client, MOST_TASKS, parent=task, state=state)
         return {
+            "waits": [each for each in scheduled.values() if each["taskType"] == WAIT_TYPE],
             "parent": [await self._row(task.parent_task_id)] if task.parent_task_id else [],
             "dependencies": [await self._row(each) for each in task.depends_on],
             "children": list(children.values())[:MAX_CHILDREN],

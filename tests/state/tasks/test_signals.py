@@ -4,9 +4,11 @@ import pytest
 
 from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE
 from gaia_grpc.state.tasks.record import state_name
+from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk
 
 HOUR_MS = 3_600_000
+DAY_MS = 24 * HOUR_MS
 
 
 class WaitLog(FlowLog):
@@ -281,3 +283,42 @@ def test_signals_are_bounded_by_the_memory_of_tasks():
     assert len(log.waits(flow_id)) == 1 + outcomes.count("stored")
     assert outcomes[-1] == "QUEUE_FULL"
     assert log.send(flow_id, value) == "stored", "a flow that waits must be able to end"
+
+
+@pytest.mark.parametrize("is_cancelled", [False, True])
+def test_a_wait_keeps_its_length_when_a_skip_is_taken_back(is_cancelled):
+    log = WaitLog()
+    before = log.waiting_flow(300 * DAY_MS)
+    if is_cancelled:
+        log.do(cancel_task={"task_id": before})
+    real_ms = log.now_ms
+    log.off_for(100 * DAY_MS)
+    during = log.waiting_flow(HOUR_MS)
+    log.do(catch_up={"to_ms": real_ms, "clocks": 2, "agreed": True})
+    log.do(take_back_skips={})
+    assert log.machine.calendar.taken_back_ms == 100 * DAY_MS
+    ends_ms = [
+        log.children(each).tasks[0].available_time.ToMilliseconds() for each in (before, during)
+    ]
+    assert ends_ms == [real_ms + 300 * DAY_MS, real_ms + HOUR_MS]
+
+
+def test_waits_and_signals_outlast_the_restore_of_a_backup(log):
+    signalled, expiring = log.waiting_flow(), log.waiting_flow()
+    log.send(signalled, signal="early")
+    log.machine = restored(whole(log.machine))
+    log.do(restore_cluster={"cluster_id": "c-2", "source_cluster_id": "c-test"})
+    assert [log.send(signalled, signal=name) for name in ("early", "verdict")] == [
+        "existing",
+        "stored",
+    ]
+    log.advance(HOUR_MS)
+    assert [log.state(each) for each in (signalled, expiring)] == ["PENDING", "PENDING"]
+    assert log.send(expiring) == "SIGNAL_EXPIRED"
+
+
+def test_an_older_cluster_refuses_all_three_commands():
+    log = WaitLog(level=28)
+    flow = log.begin()
+    assert log.add_wait(flow) == log.send(flow.task_id) == "FEATURE_LEVEL"
+    assert log.refuse(cancel_child_tasks=log.held(flow)).reason == "FEATURE_LEVEL"

@@ -615,6 +615,8 @@ export const cluster = {
   contents: { payload: "Payload", result: "Ergebnis", steps: "Abgeschlossene Schritte", output: "Ausgabe", checkpoint: "Checkpoint" },
   related: { parent: "Übergeordneter Task", dependencies: "Abhängigkeiten", children: "Untergeordnete Tasks" },
   childCounts: ({ childCount = 0, openChildCount = 0 }) => `${number.format(childCount - openChildCount)} von ${number.format(childCount)} beendet`,
+  waitsForSignal: (name, end) => `Wartet bis ${end} auf ${name}.`,
+  sleeps: (name, end) => `Pausiert in ${name} bis ${end}.`,
   moreChildren: "Fehlgeschlagene und laufende stehen oben. Weitere zeigt:",
   withheld: "Ihre Rolle sieht keine Payloads und Ergebnisse.",
   bytes: (count) => plural(count, "Byte", "Bytes"),

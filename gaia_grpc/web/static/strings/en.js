@@ -630,6 +630,8 @@ export const cluster = {
   contents: { payload: "Payload", result: "Result", steps: "Finished steps", output: "Output", checkpoint: "Checkpoint" },
   related: { parent: "Parent", dependencies: "Dependencies", children: "Children" },
   childCounts: ({ childCount = 0, openChildCount = 0 }) => `${number.format(childCount - openChildCount)} of ${number.format(childCount)} finished`,
+  waitsForSignal: (name, end) => `Waits for ${name} until ${end}.`,
+  sleeps: (name, end) => `Sleeps in ${name} until ${end}.`,
   moreChildren: "Failed and running children come first. To list more:",
   withheld: "Your role does not see payloads and results.",
   bytes: (count) => plural(count, "byte", "bytes"),

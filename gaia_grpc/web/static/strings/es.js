@@ -616,6 +616,8 @@ export const cluster = {
   contents: { payload: "Payload", result: "Resultado", steps: "Pasos terminados", output: "Salida", checkpoint: "Punto de control" },
   related: { parent: "Tarea principal", dependencies: "Dependencias", children: "Subtareas" },
   childCounts: ({ childCount = 0, openChildCount = 0 }) => `${number.format(childCount - openChildCount)} de ${number.format(childCount)} terminadas`,
+  waitsForSignal: (name, end) => `Espera ${name} hasta ${end}.`,
+  sleeps: (name, end) => `Está en pausa en ${name} hasta ${end}.`,
   moreChildren: "Las fallidas y las que están en ejecución van primero. Para ver más:",
   withheld: "Tu rol no ve payloads ni resultados.",
   bytes: (count) => plural(count, "byte", "bytes"),
