@@ -9,12 +9,12 @@ from contextlib import suppress
 import pytest
 from gaia.task.v1.task_pb2 import Task
 
-from gaia_grpc.app import App, step
+from gaia_grpc.app import App, Signal, sleep, step
 from gaia_grpc.client._typed._function import TaskFunction
 from gaia_grpc.client._typed._local import LocalClaim
-from gaia_grpc.client.jobs import Job, Release, current
+from gaia_grpc.client.jobs import Fail, Job, Release, current
 from tests.support.quick_run import few
-from tests.support.random_programs import Program
+from tests.support.random_programs import ALL_LEAVES, LEAVES, Program
 from tests.support.virtual_time import in_virtual_time
 
 GRACE_S = 2
@@ -23,6 +23,12 @@ GRACE_S = 2
 @App().task("shout")
 async def shout(text: str) -> str:
     return text.upper()
+
+
+async def time_out():
+    """A failed attempt waits for its steps in flight, so none may hang for ever."""
+    await asyncio.sleep(600)
+    raise ConnectionError
 
 
 class SlowClaim(LocalClaim):
@@ -43,15 +49,19 @@ class SlowClaim(LocalClaim):
 
 
 class Flow:
-    def __init__(self, seed):
+    def __init__(self, seed, leaves=LEAVES):
+        self._leaves = leaves
         self._seed, self._draw = seed, random.Random(seed)
-        self._store = {"checkpoint": b""}
+        self._store = {"checkpoint": b"", "signals": {}}
+        self.failed_attempts, self._is_failing = 0, False
+        self.directions, self.changes_order = {}, False
+        """The order of the arguments of each map, which a run may reverse."""
         self.calls, self.repeated, self._finished = Counter(), [], set()
         self.orders = []
         """What the function had seen when it began each step that then finished."""
 
     async def _function(self, _: None) -> list:
-        program = self.last_run = Program(self._seed)
+        program = self.last_run = Program(self._seed, leaves=self._leaves)
 
         async def observed_step(name, function, *arguments):
             seen = list(program.seen)
@@ -62,9 +72,31 @@ class Flow:
                 self.orders.append(seen)
             return value
 
+        async def signal(name):
+            if value := program.sent_value(name):
+                self._store["signals"][name] = json.dumps(value).encode()
+            with suppress(TimeoutError):
+                return await Signal(name, str).wait(timeout=100)
+
         program.step, program.map = observed_step, shout.map
-        program.on_call, program.on_outcome = self._on_call, self._finished.add
+        program.sleep, program.signal = sleep, signal
+        program.is_unavailable, program.hang = self._is_unavailable, time_out
+        if self.changes_order:
+            program.direction = self._reverse
+        program.on_call, program.on_outcome = self._on_call, self._on_outcome
         return await program.run()
+
+    def _is_unavailable(self, key):
+        self._is_failing |= self.calls[key] == 1
+        return self.calls[key] == 1
+
+    def _on_outcome(self, key):
+        if not self._is_failing:  # a retry may repeat what fails beside the final error
+            self._finished.add(key)
+
+    def _reverse(self, path):
+        self.directions[path] = -self.directions.get(path, 1)
+        return self.directions[path]
 
     def _on_call(self, key):
         self.calls[key] += 1
@@ -73,7 +105,7 @@ class Flow:
 
     async def finish(self, interruptions):
         handler = TaskFunction("flow", self._function, is_flow=True).handler
-        for _ in range(50):
+        for _ in range(100):
             claim = SlowClaim(self._store, self._draw)
             current.set(job := Job(claim))
             run = asyncio.create_task(handler(job))
@@ -81,8 +113,11 @@ class Flow:
             if not run.done():
                 interruptions -= 1
                 await self._interrupt(claim, run)
-            with suppress(Release, asyncio.CancelledError):
-                return json.loads(await run)
+            try:
+                with suppress(Release, asyncio.CancelledError):
+                    return json.loads(await run)
+            except* ConnectionError:
+                self.failed_attempts, self._is_failing = self.failed_attempts + 1, False
         raise AssertionError("the flow does not end")
 
     async def _interrupt(self, claim, run):
@@ -108,3 +143,33 @@ async def test_a_flow_equals_plain_python(first_seed, interruptions):
             assert flow.calls == Counter(calls), seed
         for seen in flow.orders:
             assert flow.last_run.seen[: len(seen)] == seen, seed
+
+
+@pytest.mark.parametrize("interruptions", [0, 5])
+@pytest.mark.parametrize("first_seed", few(range(0, 1_000, 50), 1))
+@in_virtual_time
+async def test_waits_and_retries_repeat_no_step_that_the_function_has_seen(
+    first_seed, interruptions
+):
+    failed_attempts = 0
+    for seed in range(first_seed, first_seed + 50):
+        plain, flow = Program(seed, leaves=ALL_LEAVES), Flow(seed, ALL_LEAVES)
+        assert await flow.finish(interruptions) == await plain.run(), seed
+        assert flow.repeated == [], seed
+        failed_attempts += flow.failed_attempts
+    assert failed_attempts
+
+
+@in_virtual_time
+async def test_arguments_that_change_their_order_always_fail_the_flow():
+    refusals = 0
+    for seed in range(20):
+        flow = Flow(seed, ("call", "sleep", "ordered"))
+        flow.changes_order = True
+        try:
+            await flow.finish(0)
+        except Fail as error:
+            refusals += error.error_type == "StepChanged"
+        else:
+            assert not flow.directions, seed
+    assert refusals

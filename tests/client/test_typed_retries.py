@@ -290,3 +290,19 @@ async def test_a_retry_from_the_start_repeats_steps_and_children_once(caplog):
     await steps.retried(body)
     assert steps.calls == {"reserve": 2, "charge": 2, "release": 1, "confirm": 2}
     assert (flow.published, caplog.messages) == (["seat", "seat"], [])
+
+
+@in_virtual_time
+async def test_a_step_that_its_failed_sibling_has_cancelled_keeps_its_caught_errors():
+    steps = Steps("mail", "other")
+
+    async def agent() -> None:
+        await steps.send()
+        await steps("answer", 60)
+
+    async def body():
+        async with asyncio.TaskGroup() as group:
+            group.create_task(step("agent", agent))
+            group.create_task(steps("other", 1))
+
+    assert await steps.retried(body, ExceptionGroup) == {"answer", "other"}

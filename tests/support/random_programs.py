@@ -8,6 +8,9 @@ import random
 
 TIMEOUT_S = 3
 LEAVES = ("call", "fallback", "retried", "hanging", "in_time", "pause", "group", "race", "map")
+WAITS = ("map", "sleep", "signal", "ordered")
+"""These don't work inside a step."""
+ALL_LEAVES = (*LEAVES, *WAITS[1:], "flaky")
 BRANCHES = ("sequence", "gathered", "gathered", "as_completed", "nested")
 
 
@@ -18,7 +21,7 @@ class ProviderError(Exception):
 
 
 class Program:
-    """One run as plain Python. A flow overrides `step` and `map`."""
+    """One run as plain Python. A flow overrides `step` and the waits."""
 
     def __init__(self, seed, depth=3, leaves=LEAVES):
         self._seed, self._depth, self._leaves = seed, depth, leaves
@@ -30,6 +33,23 @@ class Program:
 
     async def map(self, name, texts):
         return [each.upper() for each in texts]
+
+    async def sleep(self, name, duration_s):
+        return True
+
+    async def signal(self, name):
+        """Returns the value, or None after a timeout."""
+        return self.sent_value(name)
+
+    def sent_value(self, name):
+        return self._draw("signal", name).choice([None, name])
+
+    def is_unavailable(self, key):
+        """Whether this call fails. The program does not catch that, so its attempt ends."""
+        return False
+
+    async def hang(self):
+        await asyncio.Event().wait()
 
     def on_call(self, key):
         """A paid call begins."""
@@ -45,7 +65,7 @@ class Program:
 
     async def _part(self, path):
         is_nested = "/" in path
-        kinds = [each for each in self._leaves if each != "map" or not is_nested]
+        kinds = [each for each in self._leaves if each not in WAITS or not is_nested]
         if path.count(".") < self._depth:
             kinds += BRANCHES * 2
         kind = self._draw("kind", path).choice(kinds)
@@ -57,10 +77,12 @@ class Program:
     async def _provider(self, key, behavior) -> str:
         self.on_call(key)
         if behavior == "hangs":
-            await asyncio.Event().wait()
+            await self.hang()
         await asyncio.sleep(self._draw("time", key).choice([0, 0, 0.13, 0.41, 0.97]))
         if behavior == "fails":
             raise ProviderError(key, status_code=429)
+        if behavior == "is flaky" and self.is_unavailable(key):
+            raise ConnectionError(key)
         return key
 
     async def _call(self, path, behavior="works", number=0):
@@ -126,6 +148,22 @@ class Program:
 
     async def _map(self, path):
         return await self.map(path, [path])
+
+    async def _sleep(self, path):
+        return await self.sleep(path, self._draw("sleep", path).uniform(0, 100))
+
+    async def _signal(self, path):
+        return await self.signal(path)
+
+    async def _ordered(self, path):
+        """The arguments differ only in their order."""
+        return await self.map(path, ["a,b,c,d", "a,c,b,d"][:: self.direction(path)])
+
+    def direction(self, path):
+        return self._draw("direction", path).choice([1, -1])
+
+    async def _flaky(self, path):
+        return await self._call(path, "is flaky")
 
     def _paths(self, path):
         return [f"{path}.{at}" for at in range(self._draw("width", path).randint(2, 3))]

@@ -29,7 +29,7 @@ class Signal(Generic[T]):
     def __init__(self: Signal[Any], name: str, kind: Any) -> None: ...
     def __init__(self, name: str, kind: Any) -> None:
         """`kind` is the type of the value. Readers of the queue can see the name."""
-        if not isinstance(name, str) or not is_plain_id(name):
+        if not _is_name(name):
             raise ConfigError(f"the name of a signal {PLAIN_RULE}")
         self.name = name
         try:
@@ -78,7 +78,7 @@ async def sleep(name: str, duration: Seconds, *, unless: Signal[Any] | None = No
 
     The name must be unique among the flow's sleeps. A sleep uses no worker and no budget.
     """
-    if not isinstance(name, str) or not is_plain_id(name):
+    if not _is_name(name):
         raise misuse(f"write sleep(name, duration); the name {PLAIN_RULE}")
     if not isinstance(unless, Signal | None):
         raise misuse(f"unless must be a Signal, not {type(unless).__name__}")
@@ -86,12 +86,16 @@ async def sleep(name: str, duration: Seconds, *, unless: Signal[Any] | None = No
     return not result_of(await _wait(name, unless.name if unless else "", duration))
 
 
+def _is_name(name: object) -> bool:
+    return isinstance(name, str) and is_plain_id(name)
+
+
 async def _wait(name: str, signal: str, duration: Seconds) -> task_pb2.Task:
     """Returns the finished child. Only a sleep has a `name`."""
     if (run := current_run.get()) is None:
         raise misuse(WAIT_IS_MISPLACED)
     duration_s = to_seconds(duration)
-    if duration_s is None or not duration_s <= MAX_WAIT_DAYS * 86_400:
+    if not duration_s <= MAX_WAIT_DAYS * 86_400:
         raise misuse(f"the wait {name or signal} needs a length of at most {MAX_WAIT_DAYS} days")
     duration_s = max(duration_s, SHORTEST_WAIT_S)
     stored_name = name and run.name_of_children(name)
