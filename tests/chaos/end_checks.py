@@ -14,6 +14,7 @@ from tests.chaos.models import (
     MAX_CLIENTS,
     MAX_OPERATIONS,
     TASK_INITIAL,
+    UPGRADE,
     first_operations,
     setting_model,
     setting_operations,
@@ -29,7 +30,9 @@ MAX_MEMORY_BYTES = 600 << 20
 LINEARIZABILITY_BUDGET_S = 60.0
 
 
-def check_linearizable(history: History, initial_setting: State, most_keys: int = 40) -> Check:
+def check_linearizable(
+    history: History, initial_setting: State, most_keys: int = 40, *, upgrades: bool = False
+) -> Check:
     """Searches for a linearization of the registers, task by task, and of the settings."""
     found = Check("linearizability")
     by_key: dict[str, list[Call]] = {}
@@ -41,7 +44,7 @@ def check_linearizable(history: History, initial_setting: State, most_keys: int 
         for key in sorted(read_keys)[:most_keys]
     ]
     settings = setting_operations(history.of("get_settings", "update_settings"))
-    objects.append((SETTING, settings, setting_model, initial_setting))
+    objects.append((SETTING, settings + [UPGRADE] * upgrades, setting_model, initial_setting))
     total = 0
     for key, operations, model, initial in objects:
         sample = first_operations(operations, MAX_OPERATIONS)

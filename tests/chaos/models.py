@@ -39,10 +39,16 @@ def task_model(state: Any, operation: Operation) -> State | None:
             return state if operation.is_pending or operation.answer == state else None
 
 
+UPGRADE = Operation(0.0, NEVER, ("upgrade",))
+"""A feature level that changes a default counts as one change of the settings, at some time."""
+
+
 def setting_model(state: Any, operation: Operation) -> State | None:
     """The state is (version, value). The answer of a change is the new version, or "refused"."""
     version, _ = state
     match operation.action:
+        case ("upgrade",):
+            return version + 1, state[1]
         case ("set", value):
             fits = True
         case ("cas", expected, value):

@@ -27,7 +27,9 @@ async def check_histories(world):
     recorded = [task for task in tasks if task.task_type.startswith(("job", "register", "sdk"))]
     for check in (
         check_real_time(history),
-        end_checks.check_linearizable(history, world.initial_setting),
+        end_checks.check_linearizable(
+            history, world.initial_setting, upgrades=bool(world.plan.first_level)
+        ),
         end_checks.check_settings(history),
         end_checks.check_streams(received, final.events, final.operational),
         end_checks.check_metrics(history.of("publish_metrics"), final.students),
