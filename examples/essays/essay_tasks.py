@@ -1,10 +1,11 @@
 """The tasks. The web app imports them to enqueue, and `gaia worker essay_tasks:app` runs them."""
 
 import asyncio
+from datetime import timedelta
 
 from pydantic import BaseModel
 
-from gaia_grpc.app import App, step
+from gaia_grpc.app import App, Signal, step
 from gaia_grpc.client import Fail, current_job
 
 app = App()
@@ -23,6 +24,13 @@ class Mark(BaseModel):
 class Summary(BaseModel):
     points: dict[str, int]
     unmarked: list[str]
+
+
+class Verdict(BaseModel):
+    is_approved: bool
+
+
+verdict = Signal("verdict", Verdict)
 
 
 async def ask_model(question: str, text: str) -> str:
@@ -62,3 +70,17 @@ async def grade_class(essays: list[Essay]) -> Summary:
         else:
             summary.unmarked.append(essay.student)
     return summary
+
+
+@app.flow("review-essay")
+async def review(essay: Essay) -> Mark | None:
+    """The model drafts a mark. It counts only if the teacher approves it within three days."""
+    [draft] = await grade.map("draft", [essay])
+    if not isinstance(draft, Mark):
+        raise draft
+    await step("show", stream_feedback, f"Draft: {draft.points} points. {draft.feedback}")
+    try:
+        answer = await verdict.wait(timeout=timedelta(days=3))
+    except TimeoutError:
+        return None
+    return draft if answer.is_approved else None

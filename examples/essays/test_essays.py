@@ -4,7 +4,7 @@ import asyncio
 
 import essay_tasks
 import pytest
-from essay_tasks import Essay, Summary, grade, grade_class
+from essay_tasks import Essay, Summary, Verdict, grade, grade_class, review, verdict
 
 ESSAY = Essay(student="s1", text="Ice floats because it is light.")
 
@@ -14,6 +14,15 @@ def test_an_empty_essay_does_not_fail_its_class():
     summary = asyncio.run(grade_class.local([ESSAY, Essay(student="s2", text="")], store))
     assert summary == Summary(points={"s1": 6}, unmarked=["s2"])
     assert store["output"].startswith("s1: You give a reason.")
+
+
+def test_only_an_approved_draft_counts():
+    def mark(signals):
+        return asyncio.run(review.local(ESSAY, signals=signals))
+
+    assert mark({verdict: Verdict(is_approved=True)}).points == 6
+    assert mark({verdict: Verdict(is_approved=False)}) is None
+    assert mark({}) is None
 
 
 def test_a_retry_does_not_pay_for_a_finished_step(monkeypatch):

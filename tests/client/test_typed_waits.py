@@ -61,6 +61,7 @@ async def test_local_supplies_signals_and_lets_other_waits_time_out(signals, res
     ("body", "text"),
     [
         (lambda: sleep(5, 5), r"sleep\(name, duration\)"),
+        (lambda: verdict.wait(timeout=None), "365 days"),
         (lambda: sleep("long", 366 * DAY), "365 days"),
         (lambda: sleep("a", 1, unless="verdict"), "must be a Signal"),
         (lambda: step("a", sleep, "b", 1), "outside its steps"),

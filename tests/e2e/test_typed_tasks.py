@@ -98,7 +98,7 @@ def test_a_forked_caller_a_schedule_and_the_bytes_of_many_steps(cluster, start_w
 def test_the_unit_tests_of_the_example_pass():
     command = [sys.executable, "-m", "pytest", "-n0", "-pno:cacheprovider", "examples/essays"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-    assert "2 passed" in done.stdout, done
+    assert "3 passed" in done.stdout, done
 
 
 def test_one_command_starts_the_example():
@@ -114,8 +114,16 @@ def test_one_command_starts_the_example():
                 task_id = json.load(started)["id"]
             with fetch(f"{url}/{task_id}", timeout=PATIENCE_S) as events:
                 *chunks, summary = (json.loads(at[5:]) for at in events if at.startswith(b"data:"))
+            reviews = url.replace("classes", "reviews")
+            with fetch(Request(reviews, json.dumps(essays[0]).encode(), headers)) as started:
+                review = f"{reviews}/{json.load(started)['id']}"
+            with fetch(review, timeout=PATIENCE_S) as events:
+                assert any(b"Draft" in line for line in events)
+                fetch(Request(f"{review}/verdict", b'{"is_approved":true}', headers)).close()
+                *_, mark = (json.loads(at[5:]) for at in events if at.startswith(b"data:"))
         finally:
             example.terminate()
             errors = example.stderr.read()
     assert "".join(each["text"] for each in chunks) == "s1: Say why that is so. \n"
     assert (summary, example.returncode) == ({"points": {"s1": 3}, "unmarked": []}, 0), errors
+    assert mark == {"points": 3, "feedback": "Say why that is so."}

@@ -90,12 +90,12 @@ def _is_name(name: object) -> bool:
     return isinstance(name, str) and is_plain_id(name)
 
 
-async def _wait(name: str, signal: str, duration: Seconds) -> task_pb2.Task:
+async def _wait(name: str, signal: str, duration: Seconds | None) -> task_pb2.Task:
     """Returns the finished child. Only a sleep has a `name`."""
     if (run := current_run.get()) is None:
         raise misuse(WAIT_IS_MISPLACED)
     duration_s = to_seconds(duration)
-    if not duration_s <= MAX_WAIT_DAYS * 86_400:
+    if duration_s is None or not duration_s <= MAX_WAIT_DAYS * 86_400:
         raise misuse(f"the wait {name or signal} needs a length of at most {MAX_WAIT_DAYS} days")
     duration_s = max(duration_s, SHORTEST_WAIT_S)
     stored_name = name and run.name_of_children(name)
