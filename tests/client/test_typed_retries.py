@@ -12,6 +12,7 @@ from pydantic import BaseModel, Field
 
 from gaia_grpc.app import App, step
 from gaia_grpc.client import Fail, Retry
+from tests.client.test_typed_replay import echo
 from tests.support.virtual_time import in_virtual_time
 
 
@@ -188,7 +189,7 @@ class Steps:
     async def _call(self, name, delay_s) -> str:
         is_first = not self.calls[name]
         self.calls[name] += 1
-        await asyncio.sleep(delay_s if is_first else 0)
+        await echo(name, delay_s if is_first else 0)
         return await throw(OSError(name)) if is_first and name in self.flaky else name
 
     async def send(self, prefix=""):

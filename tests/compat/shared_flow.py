@@ -17,7 +17,7 @@ async def work(address):
 
     @App().task("join")
     async def join(words: list[str]) -> str:
-        raise NotImplementedError
+        raise AssertionError("the test runs it")
 
     @app.flow("shared")
     async def shared(_: None) -> list[str]:
