@@ -7,7 +7,10 @@ from itertools import count
 
 from gaia_grpc.app import App, step
 from gaia_grpc.client import JSON, Fail, Retry, Worker, current_job
+from gaia_grpc.common.task_parts import read_entries
+from gaia_grpc.state.tasks.store import TaskStore
 from tests.chaos.queue_controls import retried
+from tests.sim.system.hooks import after
 from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import SCHOOLS, until
 from tests.support.random_programs import LEAVES, Program
@@ -30,6 +33,9 @@ class Flows:
         self._shout = app.task(PREFIX + "shout")(self._to_upper_case)
         self._last_run, self._first_finish = Counter(), {}
         """Claim tokens by step. An attempt that has lost its claim may run any step."""
+        self._stored = set()
+        """The (task, step) pairs that any peer has applied."""
+        after(TaskStore, "extend", self._note_stored)
         self._events, self._deployments = set(), 0
         self._seed = self._draw.random()
         self._caller = world.add_user("flow-app", self._call())
@@ -101,7 +107,7 @@ class Flows:
         program = self._program(name)
         program.step, program.map = step, partial(self._shout.map, **OPTIONS)
         program.on_call = lambda key: self._note_call(f"{key} of {name}")
-        program.on_outcome = lambda key: self._note_outcome(f"{key} of {name}")
+        program.on_outcome = lambda key: self._note_outcome(f"{key} of {name}", key.split()[0])
         return await program.run()
 
     async def _step(self, name, text):
@@ -113,13 +119,19 @@ class Flows:
             return text.upper()
 
         value = await step(name, ask_model)
-        self._note_outcome(key)
+        self._note_outcome(key, name)
         return value
 
     def _note_call(self, key):
         self._last_run[key] = max(self._last_run[key], current_job().claim_token)
 
-    def _note_outcome(self, key):
+    def _note_stored(self, _peer, _store, task, *_):
+        names = (each.get("name", each["step"]) for each in read_entries(task.checkpoint))
+        self._stored.update((task.task_id, name) for name in names)
+
+    def _note_outcome(self, key, step_name):
+        is_stored = (current_job().task_id, step_name) in self._stored
+        self._world.expect(is_stored, f"the function saw the step {key} before it was stored")
         token = current_job().claim_token
         first = self._first_finish[key] = min(self._first_finish.get(key, token), token)
         self._world.expect(self._last_run[key] <= first, f"the finished step {key} ran again")
