@@ -1,4 +1,4 @@
-"""Steps, flows and children."""
+"""Steps, flows, children and waits."""
 
 from tests.mutants.catalogue import Mutant
 
@@ -78,5 +78,33 @@ MUTANTS = (
         "body.with_results and not self._context.slim",
         "body.with_results",
         "test_steps.py::test_a_reader_gets_no_headers_traceback_or_result",
+    ),
+    _mutant(
+        "an early signal counts as the flow's progress",
+        "child_outcomes",
+        "if not each.is_early_signal)",
+        "if each)",
+        "test_signals.py::test_only_the_flows_own_wait_shows_that_it_has_used_a_failure",
+    ),
+    _mutant(
+        "a requeued wait becomes pending",
+        "dependencies",
+        "elif task.is_wait or (is_undo",
+        "elif (is_undo",
+        "test_signals.py::test_a_wait_that_an_operator_cancels_wakes_its_flow_and_is_requeued_with_it",
+    ),
+    _mutant(
+        "a cancelled wait accepts a signal after its end",
+        "signals",
+        "== COMPLETED or is_over:",
+        "== COMPLETED:",
+        "test_signals.py::test_a_signal_may_come_before_a_requeued_flow_waits_again",
+    ),
+    _mutant(
+        "waits fill the queue",
+        "counts",
+        "return self.open - waits[SCHEDULED] if waits else self.open",
+        "return self.open",
+        "test_signals.py::test_waits_take_no_place_in_a_full_queue",
     ),
 )

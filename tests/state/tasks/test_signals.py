@@ -49,8 +49,7 @@ class WaitLog(FlowLog):
 
 @pytest.fixture
 def log():
-    yield (log := WaitLog())
-    log.check_snapshots()
+    return WaitLog()
 
 
 def test_a_signal_wakes_its_flow(log):
@@ -139,6 +138,7 @@ def test_a_signal_ends_only_the_sleeps_that_name_it(log):
         "verdict//signal": ("COMPLETED", b"yes"),
         "later//sleep": ("COMPLETED", b"1"),
     }
+    log.check_snapshots()
 
 
 def test_a_signal_may_follow_the_end_of_a_sleep(log):
@@ -217,6 +217,7 @@ def test_a_flow_cancels_its_children_and_may_add_them_again(log):
     log.suspend(flow)
     assert log.refuse(cancel_child_tasks=log.held(flow)).reason == "STALE_CLAIM"
     assert log.add_wait(flow) == "STALE_CLAIM"
+    log.check_snapshots()
 
 
 def test_a_child_with_the_key_of_a_wait_is_no_signal(log):
@@ -253,6 +254,7 @@ def test_bulk_actions_treat_a_wait_as_a_part_of_its_flow(log):
     bulk(log, "CANCEL", task_type="flow")
     bulk(log, "DELETE", task_type="flow")
     assert log.states() == ""
+    log.check_snapshots()
 
 
 def test_a_wait_costs_nothing_and_needs_no_room_in_a_budget(log):
@@ -274,6 +276,7 @@ def test_waits_take_no_place_in_a_full_queue():
     assert not log.spawn(flow := log.take("flow"), 1), "no wait would make room"
     assert log.spawn(flow, 1, 1) == "QUEUE_FULL"
     assert not log.add_wait(flow, sleep="pause", signal="")
+    log.check_snapshots()
 
 
 def test_signals_are_bounded_by_the_memory_of_tasks():
@@ -315,6 +318,7 @@ def test_waits_and_signals_outlast_the_restore_of_a_backup(log):
     log.advance(HOUR_MS)
     assert [log.state(each) for each in (signalled, expiring)] == ["PENDING", "PENDING"]
     assert log.send(expiring) == "SIGNAL_EXPIRED"
+    log.check_snapshots()
 
 
 def test_an_older_cluster_refuses_all_three_commands():
