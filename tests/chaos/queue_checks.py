@@ -12,6 +12,7 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.common.task_parts import WAIT_TYPE
 from tests.chaos.history import Call, History, Outcome
 from tests.chaos.witness import Check
 
@@ -88,7 +89,11 @@ def check_intervals(tasks: Iterable[task_pb2.Task]) -> Check:
         holding = highest = completions = 0
         complete = len(task.history) < MAX_HISTORY
         for event in task.history:
-            if event.kind == CLAIMED:
+            if task.task_type == WAIT_TYPE:  # the cluster completes it, without a claim
+                completions += event.kind == task_pb2.TASK_EVENT_KIND_COMPLETED
+                if event.kind == CLAIMED:
+                    check.violations.append(f"{task.task_id}: a wait was claimed")
+            elif event.kind == CLAIMED:
                 claims += 1
                 if holding:
                     check.violations.append(

@@ -1,13 +1,15 @@
-"""A caller and two workers of typed tasks, with steps, nested flows and random programs."""
+"""A caller and two workers of typed tasks, with steps, flows, signals and random programs."""
 
 import asyncio
 from collections import Counter
 from functools import partial
 from itertools import count
 
-from gaia_grpc.app import App, step
+from gaia_grpc.app import App, Signal, sleep, step
 from gaia_grpc.client import JSON, Fail, Retry, Worker, current_job
 from gaia_grpc.common.task_parts import read_entries
+from gaia_grpc.errors import FailedPreconditionError, NotFoundError
+from gaia_grpc.state.base.declarations import COMMANDS
 from gaia_grpc.state.tasks.store import TaskStore
 from tests.chaos.queue_controls import retried
 from tests.sim.system.hooks import after
@@ -19,6 +21,7 @@ PROGRESS = "flow makes progress"
 OPTIONS = {"max_retries": 100}
 UNREADABLE = "?"
 """The task of an essay that ends with it fails."""
+VERDICT = Signal("verdict", str)
 UNTIMED_PARTS = [each for each in LEAVES if each != "in_time"]
 """During a fault, storing a step may take longer than any timeout around it."""
 
@@ -31,6 +34,8 @@ class Flows:
         self._class = app.flow(PREFIX + "class")(self._grade_class)
         self._school = app.flow(PREFIX + "school")(self._grade_school)
         self._shout = app.task(PREFIX + "shout")(self._to_upper_case)
+        self._review = app.flow(PREFIX + "review")(self._await_verdict)
+        self._wait_outcomes = {}
         self._last_run, self._first_finish = Counter(), {}
         """Claim tokens by step. An attempt that has lost its claim may run any step."""
         self._stored = set()
@@ -43,6 +48,11 @@ class Flows:
             world.add_user(name, self._work(name))
 
     async def _call(self):
+        async with asyncio.TaskGroup() as group:
+            group.create_task(self._grade_schools())
+            group.create_task(self._review_essays())
+
+    async def _grade_schools(self):
         world, draw = self._world, self._draw
         async with world.connect(draw, school=SCHOOLS[0]) as client:
             for number in count():
@@ -61,6 +71,63 @@ class Flows:
                 expected.append(repr(await plain))
                 world.expect(marks == expected, f"{essays} have the results {marks}")
                 world.timeline.counts["finished flows"] += 1
+
+    async def _review_essays(self):
+        """A verdict comes before, during or after its wait. Sender and flow must agree on it."""
+        world, draw = self._world, self._world.random("reviews")
+        await until(lambda: world.is_stopping or self._has_signals(), 1)
+        async with world.connect(draw, school=SCHOOLS[0]) as client:
+            for number in count():
+                await world.think(draw, 3)
+                if world.is_stopping:
+                    return
+                essay = f"review-{number}"
+                spec = self._review.spec(essay, idempotency_key=essay, **OPTIONS)
+                world.announce()
+                with world.progress.of(PROGRESS, "review"):
+                    [task] = (await retried(partial(client.tasks.enqueue_batch, [spec]))).tasks
+                    verdict, possible = await asyncio.gather(
+                        retried(partial(client.tasks.result, task, codec=JSON)),
+                        self._send_verdict(client, task, draw.choice((0, 3, 6, 9)) * draw.random()),
+                    )
+                world.expect(verdict in possible, f"{essay} got {verdict!r}, not {possible}")
+                world.timeline.counts["received signals" if verdict else "expired waits"] += 1
+
+    def _has_signals(self):
+        leader = self._world.leader()
+        return leader and leader.status().feature_level >= COMMANDS["send_signal"].level
+
+    async def _send_verdict(self, client, task, delay_s):
+        """Returns the results that the response allows."""
+        await asyncio.sleep(delay_s)
+        self._world.announce()
+        try:
+            await retried(partial(client.tasks.send_signal, task, VERDICT.name, "good", codec=JSON))
+        except (FailedPreconditionError, NotFoundError) as error:
+            # After a lost response, the finished flow or its signal may have been evicted.
+            return [""] if error.instance_reason == "SIGNAL_EXPIRED" else ["", "good"]
+        return ["good"]
+
+    async def _await_verdict(self, essay: str) -> str:
+        self._note_run()
+        await self._step("draft", essay)
+        has_slept = await sleep("remind", 1, unless=VERDICT)
+        self._note_wait(f"the sleep of {essay}", has_slept)
+        try:
+            verdict = await VERDICT.wait(timeout=1)
+        except TimeoutError:
+            verdict = ""
+        self._note_wait(f"the verdict of {essay}", verdict)
+        self._world.expect(has_slept or verdict, f"{essay} woke early without a verdict")
+        await self._step("send", essay)
+        if self._draw.random() < 0.3:
+            raise Retry("the mail server is busy", after=0)
+        return verdict
+
+    def _note_wait(self, key, outcome):
+        first = self._wait_outcomes.setdefault(key, outcome)
+        self._world.expect(outcome == first, f"{key} was {first!r}, and now is {outcome!r}")
+        self._note_progress(key)
 
     async def _work(self, name):
         """A deployment replaces the worker now and then."""
@@ -148,7 +215,8 @@ class Flows:
     def _note_progress(self, event):
         """The limit is for each new event, so a flow that only repeats itself exceeds it."""
         progress = self._world.progress
-        if event not in self._events and progress.subjects(PROGRESS):
-            self._events.add(event)
-            progress.end(PROGRESS, "flow")
-            progress.begin(PROGRESS, "flow")
+        if event not in self._events:
+            for subject in progress.subjects(PROGRESS):
+                self._events.add(event)
+                progress.end(PROGRESS, subject)
+                progress.begin(PROGRESS, subject)

@@ -20,6 +20,7 @@ RARE = (
     *("cancelled claims", "cancelled acquisitions", "handovers", "restores"),
     *("erased payloads", "timed failovers", "audited refusals"),
     *("expired claims", "expired responses", "stub lock", "SDK alert", "reused steps"),
+    *("received signals", "expired waits"),
 )
 
 
