@@ -284,6 +284,12 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """OUT_OF_RANGE: the write leaves a gap in the output, or differs from what is stored there."""
     ERROR_REASON_OUTPUT_TOO_LARGE: _ErrorReason.ValueType  # 136
     """OUT_OF_RANGE: the output would exceed task.max_output_kib."""
+    ERROR_REASON_SIGNAL_ALREADY_SENT: _ErrorReason.ValueType  # 137
+    """ALREADY_EXISTS: the task has another value for this signal."""
+    ERROR_REASON_SIGNAL_EXPIRED: _ErrorReason.ValueType  # 138
+    """FAILED_PRECONDITION: the wait for this signal has timed out, or was cancelled."""
+    ERROR_REASON_TASK_FINISHED: _ErrorReason.ValueType  # 139
+    """FAILED_PRECONDITION: a finished task accepts no new signal."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -518,6 +524,12 @@ ERROR_REASON_OUTPUT_OFFSET: ErrorReason.ValueType  # 135
 """OUT_OF_RANGE: the write leaves a gap in the output, or differs from what is stored there."""
 ERROR_REASON_OUTPUT_TOO_LARGE: ErrorReason.ValueType  # 136
 """OUT_OF_RANGE: the output would exceed task.max_output_kib."""
+ERROR_REASON_SIGNAL_ALREADY_SENT: ErrorReason.ValueType  # 137
+"""ALREADY_EXISTS: the task has another value for this signal."""
+ERROR_REASON_SIGNAL_EXPIRED: ErrorReason.ValueType  # 138
+"""FAILED_PRECONDITION: the wait for this signal has timed out, or was cancelled."""
+ERROR_REASON_TASK_FINISHED: ErrorReason.ValueType  # 139
+"""FAILED_PRECONDITION: a finished task accepts no new signal."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

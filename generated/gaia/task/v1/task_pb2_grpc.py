@@ -285,7 +285,7 @@ class TaskServiceServicer(object):
 
     def AddWait(self, request, context):
         """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
-        `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+        "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
         until its signal or its end completes it. Its result is empty if its time ran out, and else
         the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
         """

@@ -59,7 +59,7 @@ class TaskServiceStub:
     """
     AddWait: _grpc.UnaryUnaryMultiCallable[_task_pb2.AddWaitRequest, _task_pb2.AddWaitResponse]
     """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
-    `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+    "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
     until its signal or its end completes it. Its result is empty if its time ran out, and else
     the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
     """
@@ -202,7 +202,7 @@ class TaskServiceAsyncStub(TaskServiceStub):
     """
     AddWait: _aio.UnaryUnaryMultiCallable[_task_pb2.AddWaitRequest, _task_pb2.AddWaitResponse]  # type: ignore[assignment]
     """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
-    `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+    "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
     until its signal or its end completes it. Its result is empty if its time ran out, and else
     the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
     """
@@ -367,7 +367,7 @@ class TaskServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_task_pb2.AddWaitResponse, _abc.Awaitable[_task_pb2.AddWaitResponse]]:
         """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
-        `gaia wait`, with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
+        "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
         until its signal or its end completes it. Its result is empty if its time ran out, and else
         the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
         """
