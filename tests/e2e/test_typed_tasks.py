@@ -101,6 +101,42 @@ def test_the_unit_tests_of_the_example_pass():
     assert "3 passed" in done.stdout, done
 
 
+def approve_a_review(port):
+    """Returns the mark that the example's web app gives after a teacher has approved its draft."""
+    fetch, headers = build_opener(ProxyHandler({})).open, {"Content-Type": "application/json"}
+    url, essay = f"http://127.0.0.1:{port}/reviews", {"student": "s1", "text": "Ice is cold."}
+    with fetch(Request(url, json.dumps(essay).encode(), headers)) as started:
+        review = f"{url}/{json.load(started)['id']}"
+    with fetch(review, timeout=PATIENCE_S) as events:
+        assert any(b"Draft" in line for line in events)
+        fetch(Request(f"{review}/verdict", b'{"is_approved":true}', headers)).close()
+        *_, mark = (json.loads(at[5:]) for at in events if at.startswith(b"data:"))
+    return mark
+
+
+def test_the_examples_web_app_needs_only_the_role_caller(gaia_cluster, tmp_path):
+    pytest.importorskip("fastapi")
+    cluster, port = gaia_cluster(1, secure=True, settings=PATIENT), free_port()
+
+    def start(stack, name, rights, *words, **options):
+        variables = {"GAIA_CLUSTER": cluster.addresses[0], "GAIA_CREDENTIALS": cluster.credentials}
+        add = [sys.executable, "-m", "gaia_grpc", "access", "add", name, *rights.split()]
+        subprocess.run([*add, "--to", tmp_path], env=os.environ | variables, check=True)
+        variables["GAIA_CREDENTIALS"] = tmp_path / f"{name}.json"
+        command, folder = [sys.executable, "-m", *words], ROOT / "examples/essays"
+        process = subprocess.Popen(command, cwd=folder, env=os.environ | variables, **options)
+        stack.enter_context(process)
+        stack.callback(process.kill)
+        return process
+
+    with ExitStack() as stack:
+        start(stack, "grader", "--role worker", "gaia_grpc", "worker", "essay_tasks:app")
+        rights, words = "--role caller --task-type review-essay", ["uvicorn", "essay_web:api"]
+        web = start(stack, "site", rights, *words, f"--port={port}", stderr=subprocess.PIPE)
+        assert any(b"Uvicorn running" in line for line in web.stderr)
+        assert approve_a_review(port) == {"points": 3, "feedback": "Say why that is so."}
+
+
 def test_one_command_starts_the_example():
     pytest.importorskip("fastapi")
     port, fetch = free_port(), build_opener(ProxyHandler({})).open
@@ -114,13 +150,7 @@ def test_one_command_starts_the_example():
                 task_id = json.load(started)["id"]
             with fetch(f"{url}/{task_id}", timeout=PATIENCE_S) as events:
                 *chunks, summary = (json.loads(at[5:]) for at in events if at.startswith(b"data:"))
-            reviews = url.replace("classes", "reviews")
-            with fetch(Request(reviews, json.dumps(essays[0]).encode(), headers)) as started:
-                review = f"{reviews}/{json.load(started)['id']}"
-            with fetch(review, timeout=PATIENCE_S) as events:
-                assert any(b"Draft" in line for line in events)
-                fetch(Request(f"{review}/verdict", b'{"is_approved":true}', headers)).close()
-                *_, mark = (json.loads(at[5:]) for at in events if at.startswith(b"data:"))
+            mark = approve_a_review(port)
         finally:
             example.terminate()
             errors = example.stderr.read()
