@@ -102,6 +102,9 @@ TaskTypesOption = Annotated[
         "--task-type", metavar="TYPE", help="A type that the caller may enqueue; repeatable."
     ),
 ]
+LabelOption = Annotated[
+    str, typer.Option("--label", help="A label for the token, such as the name of its device.")
+]
 StudentOption = Annotated[
     str, typer.Option("--student", metavar="ID", help="Restrict the app to this one student.")
 ]
@@ -134,9 +137,7 @@ def add(
     lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
     task_types: TaskTypesOption = None,
-    label: Annotated[
-        str, typer.Option("--label", help="A label for the token, such as the name of its device.")
-    ] = "",
+    label: LabelOption = "",
     expires: ExpiresOption = None,
     count: CountOption = None,
     folder: FolderOption = None,
@@ -288,9 +289,7 @@ def renew(
     now: Annotated[bool, typer.Option("--now", help=f"Revoke old tokens now, not in {RETIRE}.")] = (
         False
     ),
-    label: Annotated[
-        str, typer.Option("--label", help="A label for the token, such as the name of its device.")
-    ] = "",
+    label: LabelOption = "",
     expires: ExpiresOption = None,
     folder: FolderOption = None,
     link: LinkOption = False,
