@@ -137,6 +137,13 @@ def test_the_examples_web_app_needs_only_the_role_caller(gaia_cluster, tmp_path)
         assert approve_a_review(port) == {"points": 3, "feedback": "Say why that is so."}
 
 
+def test_the_agent_recipe_repeats_no_finished_call():
+    pytest.importorskip("pydantic_ai")
+    command = [sys.executable, "-m", "pytest", "-n0", "-pno:cacheprovider", "examples/agent"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+    assert "1 passed" in done.stdout, done
+
+
 def test_one_command_starts_the_example():
     pytest.importorskip("fastapi")
     port, fetch = free_port(), build_opener(ProxyHandler({})).open
