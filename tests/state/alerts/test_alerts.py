@@ -130,7 +130,7 @@ def test_nothing_right_and_half_errors_in_words() -> None:
 def test_medium_is_pushed_only_where_the_model_stands_behind_it() -> None:
     pushed = []
     for pattern in ("hhhhxhhhhx", "oooooooooo"):
-        lesson = Lesson()
+        lesson = Lesson(("alert.weigh_answers", "off"))
         lesson.publish([("correct", 1, lesson.now_ms)], student="ben")
         names = {"h": "hint", "x": "error", "o": "correct"}
         lesson.publish(

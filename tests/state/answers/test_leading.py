@@ -59,6 +59,10 @@ def test_an_open_editor_saves_and_keeps_the_lead_for_the_questions_that_stay(roo
 def test_what_ends_pause_and_pace(room, end):
     lead_fully(room)
     room.advance(LEAD_MS - 1)
+    # Outside a lesson, a pace ends sooner (test_at_home.py).
+    for name in ("Ben", "Cem"):
+        with room.caller("pat"):
+            room.publish([("correct", 1, room.now_ms)], student=room.ids[name], **room.room)
     assert led(room) == (True, True, 1)
     if end == "close":
         for state in (CLOSED, OPEN):
