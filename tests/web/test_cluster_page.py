@@ -136,10 +136,8 @@ async def test_a_waiting_flow_names_its_signal_and_its_end(site: Site) -> None:
             [re.compile(r"^Sleeps in first-day until .*\d"), re.compile("^Waits for verdict until")]
         )
         await check_access(page)
-        await page.screenshot(path="/tmp/sig_page.png")  # TMP
         await page.locator("#children a").last.click()
         await expect(page.locator(".waits p")).to_contain_text("its flow waits for verdict until")
-        await page.screenshot(path="/tmp/sig_page2.png")  # TMP
         await page.locator(".properties a").first.click()
         await expect(page.locator("tbody tr")).to_have_count(2)
     await site.client.tasks.cancel(flow)
