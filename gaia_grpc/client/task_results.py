@@ -118,9 +118,11 @@ def outcome_error(task: task_pb2.Task) -> TaskOutcomeError:
             **_fields(task),
         )
     attempts = counted(task.retry_count, "failed attempt")
+    # Such an error has its own advice, and a plain requeue would only repeat it.
+    advice = "" if "requeue --from-start" in why else f", fix the cause, then {again}"
     error = TaskFailedError(
         f"{named} failed for good after {attempts}: {kind}{why}; see its "
-        f"history (`gaia tasks get {task.task_id}`), fix the cause, then {again}",
+        f"history (`gaia tasks get {task.task_id}`){advice}",
         **_fields(task),
     )
     if task.traceback:

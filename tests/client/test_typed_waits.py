@@ -147,3 +147,27 @@ async def test_a_retry_from_the_start_sleeps_again_but_reuses_no_signal():
         assert len(store["children"]) == count
     with pytest.raises(Fail, match=r"can't discard signals.*--from-start"):
         await attempt(lambda: body(verdict), signals={verdict: "good"})
+
+
+@pytest.mark.parametrize("is_step", [True, False])
+async def test_a_flow_that_can_not_start_over_never_continues_on_undone_steps(is_step):
+    calls, store = [], {}
+
+    async def charge() -> None:
+        calls.append("charge")
+        if calls.count("charge") == 1:
+            raise OSError("no connection")
+
+    async def body():
+        await step("reserve", calls.append, "reserve")
+        await verdict.wait(timeout=1)
+        try:
+            await (step("charge", charge) if is_step else charge())
+        except OSError as error:
+            await step("release", calls.append, "release")
+            raise Retry("not paid", from_start=True) from error
+
+    for _ in range(3):
+        with pytest.raises(Fail, match=r"^not paid; .*can't discard signals.*--from-start"):
+            await attempt(body, store, signals={verdict: "good"})
+    assert calls == ["reserve", "charge", "release"]

@@ -6,8 +6,13 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import Signal, sleep, step
-from gaia_grpc.client import JSON, Client, Usage, current_job
-from gaia_grpc.errors import AlreadyExistsError, FailedPreconditionError, TaskCancelledError
+from gaia_grpc.client import JSON, Client, Retry, Usage, current_job
+from gaia_grpc.errors import (
+    AlreadyExistsError,
+    FailedPreconditionError,
+    TaskCancelledError,
+    TaskFailedError,
+)
 from gaia_grpc.testing import Cluster
 from tests.services.test_typed_tasks import Rig, rig  # noqa: F401 - a fixture
 from tests.support.served_peer import TIMEOUT_S
@@ -76,6 +81,28 @@ async def test_a_value_of_another_type_fails_the_flow_at_once(rig, review):
         task = await rig.wait(task)
     assert (task.state, task.retry_count) == (task_pb2.TASK_STATE_FAILED, 1)
     assert "the signal verdict: the JSON does not fit" in task.last_error
+
+
+async def test_after_a_signal_only_a_requeue_from_the_start_repeats_undone_steps(rig):
+    @rig.app.flow("book")
+    async def book(_: None) -> None:
+        await step("reserve", rig.calls.update, ["reserve"])
+        await verdict.wait(timeout=DAY_S)
+        if not rig.calls["release"]:
+            await step("release", rig.calls.update, ["release"])
+            raise Retry(from_start=True)
+
+    async with rig.worker():
+        handle = await book.enqueue(None)
+        await handle.send(verdict, "good")
+        for from_start in (False, True):
+            with pytest.raises(TaskFailedError, match="requeue --from-start") as raised:
+                await handle.result(timeout=TIMEOUT_S)
+            assert raised.value.message.count("requeue") == 1
+            await rig.tasks.requeue(handle.task_id, from_start=from_start)
+        await handle.send(verdict, "good")
+        await handle.result(timeout=TIMEOUT_S)
+    assert rig.calls == {"reserve": 2, "release": 1}
 
 
 async def test_a_wait_continues_after_a_requeue_and_an_operator_may_cancel_it(rig, review):
