@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import sys
 from collections.abc import Sequence
 from operator import attrgetter
@@ -286,10 +287,12 @@ def send_signal(
 ) -> None:
     """Send a signal to a flow, also before it waits. The first value stays."""
     try:  # a value that the flow can't read would fail it, and can't be replaced
-        json.loads(encoded := value.encode())
+        json.loads(value.encode())
     except (ValueError, RecursionError) as error:
         hint = "a text needs double quotes, as in '\"yes\"'"
         raise ConfigError(f"--value is not JSON ({error}); {hint}") from error
+    # Peers compare bytes, and the SDK sends no spaces. Encoding it again would round numbers.
+    encoded = re.sub(r'("(?:[^"\\]|\\.)*")|\s', r"\1", value).encode()
     request = task_pb2.SendSignalRequest(task_id=task_id, signal=name, value=encoded)
     answer = ask(cluster, lambda peer: peer.tasks.SendSignal, request)
     if json_output:

@@ -111,3 +111,11 @@ def test_a_wait_is_shown_until_its_signal_is_sent(gaia, cluster3, tasks):
     assert tasks.get(wait.task_id).task.result == b'"yes"'
     assert tasks.get(flow).task.state == task_pb2.TASK_STATE_PENDING
     assert "until" not in gaia("tasks", "get", flow)[1]
+
+
+def test_a_signal_is_sent_as_compact_json(gaia, tasks):
+    flow = tasks.enqueue("signalled", delay=600).task_id
+    value = '{"text": "a \\" b",\n "points": [1.10, 2]} '
+    assert gaia("tasks", "signal", flow, "verdict", "--value", value)[0] == 0
+    [signal] = tasks.list(parent=flow, with_results=True)
+    assert signal.result == b'{"text":"a \\" b","points":[1.10,2]}'

@@ -81,6 +81,9 @@ async def test_a_value_of_another_type_fails_the_flow_at_once(rig, review):
         task = await rig.wait(task)
     assert (task.state, task.retry_count) == (task_pb2.TASK_STATE_FAILED, 1)
     assert "the signal verdict: the JSON does not fit" in task.last_error
+    with pytest.raises(TaskFailedError, match="requeue --from-start") as raised:
+        await review.handle(task.task_id).result()
+    assert "then requeue it" not in raised.value.message
 
 
 async def test_after_a_signal_only_a_requeue_from_the_start_repeats_undone_steps(rig):

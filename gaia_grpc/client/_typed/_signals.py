@@ -18,6 +18,7 @@ from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskNotDoneError
 T = TypeVar("T")
 
 SHORTEST_WAIT_S = 0.001
+SEND_AGAIN = "; the first value stays, so run `gaia tasks requeue --from-start`, and send another"
 
 
 class Signal(Generic[T]):
@@ -50,16 +51,16 @@ class Signal(Generic[T]):
         check_argument("timeout", "Seconds", timeout)
         wait = await _wait("", self.name, timeout)
         if value := result_of(wait):
-            return self._decode(value)
+            return self._decode(value, SEND_AGAIN)
         # With this cause, a retry keeps the errors that the flow had caught before.
         cause = TaskNotDoneError(f"the wait {wait.task_id} has ended", task_id=wait.task_id)
         raise TimeoutError(f"the signal {self.name} was not sent in time") from cause
 
-    def _decode(self, data: bytes) -> T:
+    def _decode(self, data: bytes, advice: str = "") -> T:
         try:
             return cast(T, self._codec.decode(data))
         except UndecodableError as error:
-            raise UndecodableError(f"the signal {self.name}: {error.message}") from None
+            raise UndecodableError(f"the signal {self.name}: {error.message}{advice}") from None
 
 
 def encode_signal(signal: Signal[T], value: T) -> bytes:
