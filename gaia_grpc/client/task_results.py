@@ -59,8 +59,8 @@ async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) 
         if "restored" in error.metadata:
             raise
         raise NotFoundError(
-            f"{error.message}: it never existed, or is no longer kept (task.retention, "
-            "task.max_finished, task.max_mib)",
+            f"{error.message}: it never existed, belongs to another caller, or is no longer kept "
+            "(task.retention, task.max_finished, task.max_mib)",
             metadata=error.metadata,
         ) from error
 

@@ -184,7 +184,7 @@ async def test_a_task_that_is_no_longer_kept(peers: Peers, connect: Connect, beg
         await one.watched.wait()
         one.gone = True
         one.set()
-    with pytest.raises(NotFoundError, match="no longer kept"):
+    with pytest.raises(NotFoundError, match=r"another caller.*no longer kept"):
         await waiting
 
 

@@ -420,6 +420,27 @@ def caused(outcome: Exception, cause: Exception) -> Exception:
 
 
 @pytest.mark.parametrize(
+    ("outcome", "text"),
+    [
+        (caused(Retry(from_start=True), OSError("no route")), "OSError: no route"),
+        (caused(Retry("busy"), OSError("no route")), "busy"),
+        (Retry(), "Retry"),
+    ],
+)
+async def test_a_retry_without_a_text_stores_that_of_its_cause(peers, connect, outcome, text):
+    queue = Queue(peers[0], "t1")
+    worker = Worker(await connect(peers[0]), name="w")
+
+    @worker.task("grade")
+    async def grade(job: Job) -> bytes:
+        raise outcome
+
+    async with worker:
+        await queue.until(lambda: bool(queue.lines("failed")))
+    assert [each.error for each in queue.failures] == [text]
+
+
+@pytest.mark.parametrize(
     ("outcome", "error_type", "delay_ms"),
     [
         (UnspeakableError(), "UnspeakableError", None),
