@@ -2,6 +2,7 @@
 
 import asyncio
 from collections import Counter
+from contextlib import suppress
 from functools import partial
 from itertools import count
 
@@ -15,15 +16,18 @@ from tests.chaos.queue_controls import retried
 from tests.sim.system.hooks import after
 from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import SCHOOLS, until
-from tests.support.random_programs import LEAVES, Program
+from tests.support.random_programs import ALL_LEAVES, Program
 
 PROGRESS = "flow makes progress"
 OPTIONS = {"max_retries": 100}
 UNREADABLE = "?"
 """The task of an essay that ends with it fails."""
 VERDICT = Signal("verdict", str)
-UNTIMED_PARTS = [each for each in LEAVES if each != "in_time"]
+UNTIMED_PARTS = [each for each in ALL_LEAVES if each != "in_time"]
 """During a fault, storing a step may take longer than any timeout around it."""
+PARTS_WITHOUT_WAITS = [each for each in UNTIMED_PARTS if each not in ("sleep", "signal")]
+"""For a cluster below the feature level of waits."""
+MONTH_S = 30 * 86_400
 
 
 class Flows:
@@ -35,7 +39,7 @@ class Flows:
         self._school = app.flow(PREFIX + "school")(self._grade_school)
         self._shout = app.task(PREFIX + "shout")(self._to_upper_case)
         self._review = app.flow(PREFIX + "review")(self._await_verdict)
-        self._wait_outcomes = {}
+        self._wait_outcomes, self._parts, self._failed_calls = {}, {}, set()
         self._last_run, self._first_finish = Counter(), {}
         """Claim tokens by step. An attempt that has lost its claim may run any step."""
         self._stored = set()
@@ -60,17 +64,45 @@ class Flows:
                 if world.is_stopping:
                     return
                 essays = [f"e{number}-{at}{draw.choice('...' + UNREADABLE)}" for at in range(3)]
-                plain = asyncio.create_task(self._program(essays[0]).run())
+                self._parts[essays[0]] = (
+                    UNTIMED_PARTS if self._has_signals() else PARTS_WITHOUT_WAITS
+                )
+                plain = asyncio.create_task(self._run_plain(essays[0]))
                 spec = self._school.spec(essays, idempotency_key=f"flow-{number}", **OPTIONS)
                 spec.delay.seconds = 2  # so that the queue may fill up before it starts children
                 world.announce()
                 with world.progress.of(PROGRESS, "flow"):
                     [task] = (await retried(partial(client.tasks.enqueue_batch, [spec]))).tasks
-                    marks = await retried(partial(client.tasks.result, task, codec=JSON))
+                    marks, plan = await asyncio.gather(
+                        retried(partial(client.tasks.result, task, codec=JSON)),
+                        self._send_signals(client, task, plain),
+                    )
                 expected = [at if at.endswith(UNREADABLE) else at.upper() for at in essays]
-                expected.append(repr(await plain))
+                expected.append(repr(plan))
                 world.expect(marks == expected, f"{essays} have the results {marks}")
                 world.timeline.counts["finished flows"] += 1
+
+    async def _run_plain(self, name):
+        """Returns the result of the program as plain Python, and the signals that it needs."""
+        program, signals = self._program(name), {}
+
+        async def signal(path):
+            if value := program.sent_value(path):
+                signals[path] = value
+            return value
+
+        program.signal = signal
+        return await program.run(), signals
+
+    async def _send_signals(self, client, task, plain):
+        """Returns the plain result."""
+        result, signals = await plain
+        for name, value in signals.items():
+            self._world.announce()
+            # After a lost response, the finished flow or its signal may have been evicted.
+            with suppress(FailedPreconditionError, NotFoundError):
+                await retried(partial(client.tasks.send_signal, task, name, value, codec=JSON))
+        return result
 
     async def _review_essays(self):
         """A verdict comes before, during or after its wait. Sender and flow must agree on it."""
@@ -168,14 +200,59 @@ class Flows:
         return text.upper()
 
     def _program(self, name):
-        return Program((self._seed, name), depth=2, leaves=UNTIMED_PARTS)
+        return Program((self._seed, name), depth=2, leaves=self._parts[name])
 
     async def _run_program(self, name):
-        program = self._program(name)
-        program.step, program.map = step, partial(self._shout.map, **OPTIONS)
+        program, has_failed, is_failing = self._program(name), asyncio.Event(), False
+
+        async def observed_step(*arguments):
+            nonlocal is_failing
+            try:
+                return await step(*arguments)
+            except ConnectionError:
+                is_failing = True
+                raise
+
+        async def hang():
+            """A failed attempt waits for its steps in flight."""
+            await has_failed.wait()
+            raise ConnectionError
+
+        def note_outcome(key):
+            if not is_failing:  # a retry may repeat what fails beside the final error
+                self._note_outcome(f"{key} of {name}", key.split()[0])
+
+        program.step, program.map = observed_step, partial(self._shout.map, **OPTIONS)
+        program.sleep = partial(self._sleep_in_program, name)
+        program.signal = partial(self._signal_in_program, name, program)
+        program.hang, program.on_outcome = hang, note_outcome
         program.on_call = lambda key: self._note_call(f"{key} of {name}")
-        program.on_outcome = lambda key: self._note_outcome(f"{key} of {name}", key.split()[0])
-        return await program.run()
+        program.is_unavailable = lambda key: self._fails_once(f"{key} of {name}")
+        try:
+            return await program.run()
+        except* ConnectionError as error:
+            has_failed.set()
+            self._world.timeline.counts["retried programs"] += 1
+            raise Retry("the provider is unavailable", after=0) from error
+
+    def _fails_once(self, key):
+        is_first = key not in self._failed_calls
+        self._failed_calls.add(key)
+        return is_first
+
+    async def _sleep_in_program(self, name, path, duration_s):
+        has_slept = await sleep(path, duration_s / 50)
+        self._note_wait(f"{path} of {name}", has_slept)
+        self._world.timeline.counts["sleeps in programs"] += 1
+        return has_slept
+
+    async def _signal_in_program(self, name, program, path):
+        value = None
+        with suppress(TimeoutError):  # no fault delays a signal for a month
+            value = await Signal(path, str).wait(timeout=MONTH_S if program.sent_value(path) else 1)
+        self._note_wait(f"{path} of {name}", value)
+        self._world.timeline.counts["signals in programs"] += 1
+        return value
 
     async def _step(self, name, text):
         key = f"{name} of {text}"

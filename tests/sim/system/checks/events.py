@@ -21,6 +21,7 @@ RARE = (
     *("erased payloads", "timed failovers", "audited refusals"),
     *("expired claims", "expired responses", "stub lock", "SDK alert", "reused steps"),
     *("received signals", "expired waits"),
+    *("signals in programs", "sleeps in programs", "retried programs"),
 )
 
 
