@@ -43,8 +43,9 @@ def test_a_task_goes_to_a_released_worker_and_back(release, tmp_path):
     assert task.retry_count == 0
 
 
+@pytest.mark.parametrize("starter", ["old", "new"])
 @pytest.mark.parametrize("release", releases_with("flows.tar.xz"))
-async def test_a_waiting_flow_of_a_release_goes_to_a_new_worker_and_back(release, tmp_path):
+async def test_a_waiting_flow_goes_between_released_and_new_workers(release, starter, tmp_path):
     for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
         unpack(archive, tmp_path)
     payloads = []
@@ -61,8 +62,14 @@ async def test_a_waiting_flow_of_a_release_goes_to_a_new_worker_and_back(release
 
     async with Cluster(1) as cluster, Client.connect(cluster.addresses) as client:
         task = await client.tasks.enqueue("shared")
-        for number, work in enumerate([old_worker, shared_flow.work] * 2):
+        workers = [old_worker, shared_flow.work][:: 1 if starter == "old" else -1]
+        for number, work in enumerate(workers * 2):
             await asyncio.wait_for(work(cluster.addresses[0]), PATIENCE_S)
+            if (release, starter, work) == ("0.7.0", "new", old_worker):  # a documented limit
+                failed = await client.tasks.wait(task, timeout=PATIENCE_S)
+                assert failed.last_error_type == "StepChanged"
+                await client.tasks.requeue(task)
+                await asyncio.wait_for(shared_flow.work(cluster.addresses[0]), PATIENCE_S)
             if number < shared_flow.MAPS:
                 worker, has_joined = Worker(client, name="join"), asyncio.Event()
                 worker.task("join", codec=JSON)(join)
