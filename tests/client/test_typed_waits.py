@@ -124,8 +124,9 @@ async def test_a_race_whose_loser_began_late_is_refused():
         await attempt(lambda: race(timer=sleep("timer", DAY), work=two_maps()))
 
 
-async def test_such_a_race_between_maps_only_warns(caplog):
-    await attempt(lambda: race(work=two_maps(), other=child.map("c", [None])))
+@pytest.mark.parametrize("options", [{}, {"delay": 9}])
+async def test_such_a_race_between_maps_only_warns(caplog, options):
+    await attempt(lambda: race(work=two_maps(), other=child.map("c", [None], **options)))
     assert "'b' has lost a race against 'c'" in caplog.text
 
 
