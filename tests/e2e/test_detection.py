@@ -9,7 +9,7 @@ import os
 import random
 import time
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import AsyncIterator, Iterable, Mapping, Sequence
 
 import pytest
 from gaia.alert.v1 import alert_pb2
@@ -112,6 +112,14 @@ def worst(alerts: Iterable[alert_pb2.Alert]) -> alert_pb2.Alert:
     return max(alerts, key=lambda alert: alert.severity)
 
 
+@pytest.fixture
+async def unweighed(client3: Client) -> AsyncIterator[Client]:
+    """The patterns alone set the severities. Right answers that arrive late would lower them."""
+    await client3.cluster.update_settings({"alert.weigh_answers": "off"})
+    yield client3
+    await client3.cluster.update_settings({"alert.weigh_answers": "on"})
+
+
 @pytest.mark.parametrize("pattern", TROUBLES)
 async def test_detection_finds_the_pattern_in_every_trace(client3: Client, pattern: str) -> None:
     """F1 to F6: trouble within normal work, anywhere in the window, in any order of arrival."""
@@ -136,8 +144,9 @@ async def test_detection_finds_the_pattern_in_every_trace(client3: Client, patte
 
 
 @pytest.mark.parametrize("pattern", TROUBLES)
-async def test_detection_is_not_hidden_by_other_work(client3: Client, pattern: str) -> None:
+async def test_detection_is_not_hidden_by_other_work(unweighed: Client, pattern: str) -> None:
     """With five minutes of other work, the record is at least as severe, and none is missing."""
+    client3 = unweighed
     draw = random.Random(f"{pattern} 2")
     traces = {
         f"noisy-{pattern}-{number}": shuffled(
@@ -150,6 +159,20 @@ async def test_detection_is_not_hidden_by_other_work(client3: Client, pattern: s
     found = await records(client3, room)
     assert found.keys() == traces.keys()
     assert all(worst(alerts).severity >= SEVERITIES[pattern] for alerts in found.values())
+
+
+async def test_detection_names_trouble_among_right_answers_but_rates_it_low(
+    client3: Client,
+) -> None:
+    draw = random.Random(2)
+    traces = {
+        f"fluent-{pattern}": shuffled(draw, answering(draw, wrong=0), TROUBLES[pattern](draw))
+        for pattern in ("repeated_errors", "excessive_corrections", "performance_degradation")
+    }
+    await publish(client3, [batch(name, each, classroom="fluent") for name, each in traces.items()])
+    found = await records(client3, "fluent")
+    assert found.keys() == traces.keys()
+    assert {worst(alerts).severity for alerts in found.values()} == {LOW}
 
 
 async def test_detection_false_positives_of_normal_work(client3: Client) -> None:
@@ -205,8 +228,9 @@ def verdict(alerts: Iterable[alert_pb2.Alert]) -> tuple[str, int]:
     return alert.pattern, alert.severity
 
 
-async def test_detection_says_the_same_in_any_order_of_arrival(client3: Client) -> None:
+async def test_detection_says_the_same_in_any_order_of_arrival(unweighed: Client) -> None:
     """Sends the same samples on timelines, in other batches and in another order."""
+    client3 = unweighed
     draw = random.Random(3)
     sent_at_ms = 1_000_000_000
     traces = {
