@@ -292,7 +292,7 @@ def send_signal(
         hint = "a text needs double quotes, as in '\"yes\"'"
         raise ConfigError(f"--value is not JSON ({error}); {hint}") from error
     # Peers compare bytes, and the SDK sends no spaces. Encoding it again would round numbers.
-    encoded = re.sub(r'("(?:[^"\\]|\\.)*")|\s', r"\1", value).encode()
+    encoded = re.sub(r'("(?:[^"\\]++|\\.?)*+"?)|\s', r"\1", value).encode()
     request = task_pb2.SendSignalRequest(task_id=task_id, signal=name, value=encoded)
     answer = ask(cluster, lambda peer: peer.tasks.SendSignal, request)
     if json_output:
