@@ -175,6 +175,7 @@ def rosters():
     log.do(change_classroom=room | groups | {"members_url": "https://lms.test/5b"})
     log.do(put_seats=room | {"seats": [{"place": 2, "student_id": "a"}], "turned": True})
     log.add("app", "ROLE_APP", classroom_ids=["5b"], student_id="a")
+    log.add("shop", "ROLE_CALLER", task_types=["essay"])
     log.add("head", "ROLE_APP", all_classrooms=True)
     log.add("door", "ROLE_DOOR", id_prefixes=["lms:"], lms_only=True)
     issued = log.issue("app", "tablet", label="tablet", lifetime_ms=HOUR, retire_others_ms=MINUTE)
@@ -243,6 +244,18 @@ def lessons():
     return log
 
 
+def listing():
+    log = School()
+    for student in "ab":
+        log.publish([("correct", 1, log.now_ms - 9_000)], student=student)
+        log.errors(*range(5), student=student)
+    log.do(resolve_alert={"alert_id": log.alerts(student_id="a")[0].alert_id, "teacher_id": "kim"})
+    log.publish([("correct", 20, log.now_ms + 1)], student="b")
+    for _ in range(4):
+        log.advance(5_000)
+    return log
+
+
 def late_metrics():
     log = School()
     log.errors(0)
@@ -257,5 +270,5 @@ def late_metrics():
 
 RARE_LOGS = (
     *(attempts, flows, limits, calls, schedules),
-    *(clocks, rosters, homework, lessons, late_metrics),
+    *(clocks, rosters, homework, lessons, listing, late_metrics),
 )
