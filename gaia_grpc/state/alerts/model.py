@@ -209,6 +209,8 @@ class ModelSeverities:
         window = timeline.windows.get((student_id, app_name)) if timeline is not None else None
         if timeline is None or window is None or self._context.feature_level < APP_LEVEL:
             return True
+        # A timer may push too, and then no batch has announced a change of the window.
+        self._timelines.changing(window)
         level = window.level
         if level is None:
             level = window.level = Level()
