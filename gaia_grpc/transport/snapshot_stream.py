@@ -150,7 +150,9 @@ class SnapshotSession:
         try:
             response.stored_size_bytes = transfer.stored_size_bytes
             stored = (STORED_KEY, response.SerializeToString())
-            await context.send_initial_metadata(acceptance(self._inbound, self._hello, stored))
+            # If this is cancelled, grpcio can't send a status, and the sender waits for a timeout.
+            metadata = acceptance(self._inbound, self._hello, stored)
+            await unbroken(context.send_initial_metadata(metadata))
             while isinstance(chunk := await self._next(context), pb.InstallSnapshotRequest):
                 await transfer.append(chunk.offset_bytes, chunk.data, chunk.crc32)
             await transfer.finish()

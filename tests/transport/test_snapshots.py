@@ -13,7 +13,9 @@ from structlog.testing import capture_logs
 from gaia_grpc.errors import SnapshotRefusedError, StorageFullError, UnavailableError
 from gaia_grpc.raft.messages import Envelope, SnapshotRequest
 from gaia_grpc.raft.types import NodeId, SnapshotMeta, Term
+from gaia_grpc.transport import snapshot_stream
 from gaia_grpc.transport.api import InboundHandler, PeerTransport
+from gaia_grpc.transport.links import acceptance
 from tests.support.memory_transport import MemoryHub, MemoryNetwork
 from tests.transport.peers import WAIT_S, Cluster, Recorder, options_with
 from tests.transport.snapshots import META, NEWER, Sink
@@ -326,6 +328,26 @@ async def test_a_receiver_that_closes_ends_the_transfer(trio: Trio) -> None:
     await trio.transports[B].close()
     gate.open.set()
     assert await trio.reported() == [False]
+
+
+async def test_a_receiver_that_closes_while_it_accepts_ends_the_transfer(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    a, b = await cluster(2, OPTIONS)
+    closing = []
+
+    def close_and_accept(*arguments):
+        closing.append(asyncio.create_task(b.transport.close()))
+        return acceptance(*arguments)
+
+    monkeypatch.setattr(snapshot_stream, "acceptance", close_and_accept)
+    a.recorder.content = CONTENT
+    with capture_logs() as logs:
+        a.transport.send(Envelope(A, B, Term(4), SnapshotRequest(META)))
+        await a.recorder.until(lambda: a.recorder.reports)
+    await asyncio.gather(*closing)
+    [failure] = [each for each in logs if each["event"] == "snapshot not delivered"]
+    assert failure["reason"] != "TIMEOUT"
 
 
 async def test_the_next_leader_takes_over_and_goes_on_where_the_first_was(trio: Trio) -> None:
