@@ -80,6 +80,12 @@ def test_only_the_ordinary_metrics_of_a_browser_may_wait(kind, may_wait):
     assert (request.may_wait, request.sender_id) == (may_wait, "holder")
 
 
+def test_ordinary_metrics_that_must_keep_their_order_do_not_wait():
+    request = PublishMetricsRequest(batches=batches(1, kind="correct"))
+    PassBatches(ANA, request, may_wait=False)
+    assert not request.may_wait
+
+
 def test_a_call_has_a_bounded_number_of_batches_and_metrics():
     for many in (batches(1_001), batches(3, 7_000)):
         with pytest.raises(errors.InvalidArgumentError, match="at most"):

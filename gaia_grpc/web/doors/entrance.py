@@ -205,11 +205,14 @@ class Entrance:
         caller: Caller,
         request: metrics_pb2.PublishMetricsRequest,
         timeout_s: float = CALL_TIMEOUT_S,
+        *,
+        may_wait: bool = True,
     ) -> metrics_pb2.PublishMetricsResponse:
         """Publishes batches as the caller, and counts their outcomes in `arrivals`.
 
         It changes the request: a pass makes it its own, and each live `sent_at_ms` moves on by the
-        time that the batch waits here. Raises what `PublishMetrics` does, and `NOT_YOUR_PASS`.
+        time that the batch waits here. With `may_wait`, later urgent calls may overtake a pass's
+        ordinary metrics. Raises what `PublishMetrics` does, and `NOT_YOUR_PASS`.
         """
         batches = request.batches
         if len(batches) > MAX_BATCHES:
@@ -218,7 +221,7 @@ class Entrance:
             if caller.pass_ is None or caller.call is None:
                 answer = await _send(caller, request, timeout_s)
             else:
-                bind = partial(PassBatches, caller.pass_, request)
+                bind = partial(PassBatches, caller.pass_, request, may_wait=may_wait)
                 own = bind() if caller.call.is_tiny else await caller.call.parse(bind)
                 say_ignored(exchange, own.ignored)
                 answer = await own.publish(caller.call, partial(_send, caller), timeout_s)

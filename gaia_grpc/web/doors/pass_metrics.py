@@ -44,7 +44,9 @@ Send = Callable[[PublishMetricsRequest, float], Awaitable[PublishMetricsResponse
 class PassBatches:
     """The batches of one request. Making it changes the request, and uses nothing shared."""
 
-    def __init__(self, found: Pass, request: PublishMetricsRequest) -> None:
+    def __init__(
+        self, found: Pass, request: PublishMetricsRequest, *, may_wait: bool = True
+    ) -> None:
         """Raises `PermissionDeniedError` or `InvalidArgumentError`."""
         batches = request.batches
         if len(batches) > MAX_PASS_BATCHES:
@@ -62,7 +64,7 @@ class PassBatches:
         self._points: list[int] = []
         request.sender_id = found.holder
         # Nobody waits for a browser's ordinary metrics, so many may share a command.
-        request.may_wait = True
+        request.may_wait = may_wait
         for place, batch in enumerate(batches):
             self._take_source(found.holder, batch)
             types = {metric.metric_type for metric in batch.metrics}

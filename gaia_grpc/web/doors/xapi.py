@@ -129,7 +129,11 @@ class XapiDoor:
         """Returns the outcomes of the batches; raises if the sender should send them again."""
         timeout_s = CALL_TIMEOUT_S if caller.pass_ is None else PASS_TIMEOUT_S
         try:
-            answer = await self._entrance.publish(exchange, caller, request, timeout_s)
+            # A quiz may arrive as concurrent requests. If its errors overtook its right answers,
+            # a good student would seem to be failing.
+            answer = await self._entrance.publish(
+                exchange, caller, request, timeout_s, may_wait=False
+            )
         except errors.GaiaError as error:
             # The refusal of a call's only batch is the call's error.
             if error.instance_reason == NOT_YOUR_CLASS:
