@@ -9,7 +9,9 @@ from pydantic import Field
 
 from gaia_grpc.app import App, Signal, sleep, step
 from gaia_grpc.client import Fail, Retry
+from gaia_grpc.client._typed import _open_waits
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
+from tests.client import timer_shapes
 from tests.support.virtual_time import in_virtual_time
 
 verdict = Signal("verdict", str | None)
@@ -132,6 +134,76 @@ async def test_such_a_race_between_maps_only_warns(caplog, options):
 
 async def test_branches_that_do_not_race_may_begin_late():
     assert await attempt(lambda: asyncio.gather(sleep("timer", DAY), two_maps())) == [True, None]
+
+
+@in_virtual_time
+async def test_a_reminder_that_a_long_wait_has_held_back_is_refused():
+    async def remind():
+        await sleep("first-day", DAY)
+        await step("remind", asyncio.sleep, 1)
+
+    async def body():
+        reminder = asyncio.create_task(remind())
+        await sleep("three-days", 3 * DAY, unless=verdict)
+        reminder.cancel()
+
+    with pytest.raises(Fail, match=r"'remind' has lost a race against 'three-days.*unless="):
+        await attempt(body)
+    await attempt(body, signals={verdict: "good"})
+
+
+@pytest.mark.parametrize(
+    "other",
+    [
+        lambda: child.map("map", [None], delay=100),
+        lambda: chain(lambda: sleep("long", 100), lambda: step("fast", asyncio.sleep, 1)),
+    ],
+)
+@pytest.mark.parametrize("first_s", [0.5, 5])
+@in_virtual_time
+async def test_a_branch_that_loses_after_a_late_start_is_refused(other, first_s):
+    def late():
+        steps = [lambda at=at: step(str(at), asyncio.sleep, at) for at in (first_s, 10)]
+        return chain(lambda: sleep("short", 1), *steps)
+
+    with pytest.raises(Fail, match="began late"):
+        await attempt(lambda: race(late=late(), other=other()))
+
+
+@in_virtual_time
+async def test_calls_that_began_equally_late_may_race():
+    async def branch():
+        await sleep("short", 1)
+        return await race(sleep=sleep("timer", DAY), step=step("work", asyncio.sleep, 1))
+
+    assert await attempt(lambda: asyncio.gather(branch(), sleep("long", 9))) == [["step"], True]
+
+
+@pytest.mark.parametrize("shape", timer_shapes.LIMITED)
+@in_virtual_time
+async def test_a_timer_of_asyncio_around_a_wait_is_refused(shape):
+    with pytest.raises(Fail, match="asyncio's timers stop while a flow waits"):
+        await attempt(lambda: timer_shapes.LIMITED[shape](sleep("pause", DAY)))
+
+
+@in_virtual_time
+async def test_a_timer_of_asyncio_may_limit_a_step_or_map_beside_a_wait():
+    def body():
+        calls = step("work", asyncio.sleep, 1), child.map("map", [None], delay=9)
+        return asyncio.gather(sleep("pause", DAY), *(asyncio.wait_for(at, 60) for at in calls))
+
+    assert await attempt(body) == [True, None, [None]]
+
+
+@pytest.mark.parametrize("module", ["asyncio", "uvloop"])
+def test_the_search_finds_exactly_the_timers_around_a_wait(module):
+    assert timer_shapes.wrong_shapes(pytest.importorskip(module).new_event_loop) == []
+
+
+async def test_a_flow_continues_if_the_search_for_timers_breaks(monkeypatch, caplog):
+    monkeypatch.setattr(_open_waits, "tasks_under_timers", lambda *_: [].missing)
+    assert await attempt(lambda: asyncio.gather(sleep("pause", DAY))) == [True]
+    assert "can't check for timeouts" in caplog.text
 
 
 async def test_a_retry_from_the_start_sleeps_again_but_reuses_no_signal():

@@ -8,7 +8,7 @@ import random
 
 TIMEOUT_S = 3
 LEAVES = ("call", "fallback", "retried", "hanging", "in_time", "pause", "group", "race", "map")
-WAITS = ("map", "sleep", "signal", "ordered")
+WAITS = ("map", "sleep", "signal", "ordered", "deadline")
 """These don't work inside a step."""
 ALL_LEAVES = (*LEAVES, *WAITS[1:], "flaky")
 BRANCHES = ("sequence", "gathered", "gathered", "as_completed", "nested")
@@ -137,7 +137,12 @@ class Program:
             return [str(each) for each in errors.exceptions]
 
     async def _race(self, path):
-        calls = self._call(f"{path}-slow", "hangs"), self._call(path)
+        return await self._first_of(self._call(f"{path}-slow", "hangs"), self._call(path))
+
+    async def _deadline(self, path):
+        return await self._first_of(self._call(f"{path}-slow", "hangs"), self._sleep(path))
+
+    async def _first_of(self, *calls):
         tasks = [asyncio.create_task(each) for each in calls]
         try:
             done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
