@@ -160,6 +160,17 @@ async def test_waits_and_retries_repeat_no_step_that_the_function_has_seen(
     assert failed_attempts
 
 
+@pytest.mark.parametrize("interruptions", [0, 5])
+@pytest.mark.parametrize("first_seed", few(range(0, 1_000, 25), 1))
+@in_virtual_time
+async def test_a_sleep_ends_a_hanging_step_beside_any_other_parts(first_seed, interruptions):
+    leaves = (*LEAVES, "sleep", "signal", "deadline", "deadline")
+    for seed in range(first_seed, first_seed + 25):
+        flow = Flow(seed, leaves)
+        assert await flow.finish(interruptions) == await Program(seed, leaves=leaves).run(), seed
+        assert flow.repeated == [], seed
+
+
 @in_virtual_time
 async def test_arguments_that_change_their_order_always_fail_the_flow():
     refusals = 0

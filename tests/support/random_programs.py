@@ -10,7 +10,7 @@ TIMEOUT_S = 3
 LEAVES = ("call", "fallback", "retried", "hanging", "in_time", "pause", "group", "race", "map")
 WAITS = ("map", "sleep", "signal", "ordered", "deadline")
 """These don't work inside a step."""
-ALL_LEAVES = (*LEAVES, *WAITS[1:], "flaky")
+ALL_LEAVES = (*LEAVES, "sleep", "signal", "ordered", "flaky")
 BRANCHES = ("sequence", "gathered", "gathered", "as_completed", "nested")
 
 

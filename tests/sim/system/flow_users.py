@@ -23,11 +23,9 @@ OPTIONS = {"max_retries": 100}
 UNREADABLE = "?"
 """The task of an essay that ends with it fails."""
 VERDICT = Signal("verdict", str)
-UNTIMED_PARTS = [each for each in ALL_LEAVES if each != "in_time"]
+UNTIMED_PARTS = [each for each in (*ALL_LEAVES, "deadline") if each != "in_time"]
 """During a fault, storing a step may take longer than any timeout around it."""
-PARTS_WITHOUT_WAITS = [
-    each for each in UNTIMED_PARTS if each not in ("sleep", "signal", "deadline")
-]
+PARTS_WITHOUT_WAITS = [at for at in UNTIMED_PARTS if at not in ("sleep", "signal", "deadline")]
 """For a cluster below the feature level of waits."""
 MONTH_S = 30 * 86_400
 
