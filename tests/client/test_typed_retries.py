@@ -242,6 +242,32 @@ async def test_a_concurrent_branch_keeps_an_error_only_if_it_has_continued():
 
 
 @in_virtual_time
+async def test_a_caught_error_stays_if_its_step_finishes_after_the_attempt_has_failed():
+    store, caught = {}, []
+
+    async def fail_after(delay_s) -> None:
+        await asyncio.sleep(delay_s)
+        raise OSError
+
+    async def ask_twice():
+        try:
+            await step("ask", fail_after, 2)
+        except OSError as error:
+            caught.append(error)
+            await step("ask", asyncio.sleep, 5)
+
+    async def body():
+        calls = list(map(asyncio.create_task, (step("first", fail_after, 1), ask_twice())))
+        await asyncio.sleep(3)
+        await asyncio.gather(*calls)
+
+    for _ in range(2):
+        with pytest.raises(OSError):
+            await attempt(body, store)
+    assert len(caught) == 2
+
+
+@in_virtual_time
 async def test_a_retry_repeats_all_steps_that_one_timeout_has_cancelled():
     steps = Steps("mail")
 
