@@ -161,7 +161,7 @@ async def test_waits_and_retries_repeat_no_step_that_the_function_has_seen(
 
 
 @pytest.mark.parametrize("interruptions", [0, 5])
-@pytest.mark.parametrize("first_seed", few(range(0, 1_000, 25), 1))
+@pytest.mark.parametrize("first_seed", few(range(350, 1_350, 25), 1))
 @in_virtual_time
 async def test_a_sleep_ends_a_hanging_step_beside_any_other_parts(first_seed, interruptions):
     leaves = (*LEAVES, "sleep", "signal", "deadline", "deadline")

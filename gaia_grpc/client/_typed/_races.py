@@ -34,7 +34,7 @@ class Races:
         """`calls` are all that have not returned yet."""
         if not call.is_wait and not self._late_branches:
             return
-        others = {each for each in calls if each is not call}
+        others = {each for each in calls if each is not call and not each.is_cancelled}
         for each in others:
             if call.is_wait and each.is_wait:
                 self._earlier_calls.setdefault(each, (call, others))
