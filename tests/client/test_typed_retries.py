@@ -247,7 +247,7 @@ async def test_a_caught_error_stays_if_its_step_finishes_after_the_attempt_has_f
 
     async def fail_after(delay_s) -> None:
         await asyncio.sleep(delay_s)
-        raise OSError
+        raise OSError("down")
 
     async def ask_twice():
         try:
@@ -262,7 +262,7 @@ async def test_a_caught_error_stays_if_its_step_finishes_after_the_attempt_has_f
         await asyncio.gather(*calls)
 
     for _ in range(2):
-        with pytest.raises(OSError):
+        with pytest.raises(OSError, match="down"):
             await attempt(body, store)
     assert len(caught) == 2
 
