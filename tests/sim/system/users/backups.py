@@ -3,7 +3,7 @@
 import asyncio
 import math
 import shutil
-from contextlib import AsyncExitStack, suppress
+from contextlib import AsyncExitStack, aclosing, suppress
 from copy import deepcopy
 
 import grpc
@@ -41,6 +41,20 @@ async def _download(user, peer):
 
 @scenario
 async def backup(user):
+    world = user.world
+    if world.plan.bytes_per_s == math.inf:
+        await _back_up(user)
+    else:
+        # The scenarios share a machine, and a snapshot is more than `QUEUED_BYTES` on its line.
+        await until(world.add_user(user.name, _back_up_alone(world, user.name)).done)
+
+
+async def _back_up_alone(world, name):
+    async with aclosing(RawClient(world, world.random(f"{name} stubs"))) as raw:
+        await _back_up(User(world, name, None, raw))
+
+
+async def _back_up(user):
     peer = user.draw.choice(user.world.peers)
     if peer.bytes_per_s < math.inf:
         # Heartbeats would wait behind the download, which causes an election (recovery.md).

@@ -1,0 +1,62 @@
+"""A backup fills a slow line for longer than a call may take, yet a quiet period keeps its limits.
+
+The simulation changes its process permanently, so the test runs it in another one.
+"""
+
+import asyncio
+import os
+import subprocess
+import sys
+from contextlib import aclosing
+from pathlib import Path
+
+from tests.sim.system.checks.quiet import quiet_period
+from tests.sim.system.plan import QUEUED_BYTES, Plan
+from tests.sim.system.run import found, run
+from tests.sim.system.users.raw import RawClient
+from tests.sim.system.users.scenario import SCENARIOS, User
+from tests.sim.system.world import until
+
+PROGRAM = """
+import pathlib, sys
+from tests.sim.system import stdlib
+stdlib.replace_before_imports()
+from tests.sim.system.test_slow_line import simulate
+simulate(pathlib.Path(sys.argv[1]))
+"""
+
+
+def test_a_backup_delays_no_call_of_another_scenario(tmp_path):
+    done = subprocess.run(
+        [sys.executable, "-c", PROGRAM, tmp_path],
+        cwd=Path(__file__).parents[3],
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 0, done.stdout[-8000:] + done.stderr
+
+
+async def read_during_backup(world):
+    async with aclosing(RawClient(world, world.random("reads"))) as raw:
+        backup = asyncio.create_task(SCENARIOS["backup"](User(world, "backup", None, raw)))
+        while not backup.done():
+            await raw.call("GetLock", name="grades")
+        await backup
+
+
+async def direct(world):
+    await found(world)
+    draw = world.random("payload")
+    async with world.connect(draw) as client:
+        await client.tasks.enqueue("large", draw.randbytes(3 * QUEUED_BYTES))
+    world.slow_down()
+    async with quiet_period(world):
+        await until(world.add_user("user", read_during_backup(world)).done)
+    assert world.timeline.counts["backups"] == 1
+
+
+def simulate(folder):
+    result = run(Plan(1, bytes_per_s=347_000), folder, is_verbose=True, direct=direct)
+    print(result.timeline, *result.violations, sep="\n", flush=True)
+    # The peers still run, so an ordinary exit would wait for them.
+    os._exit(1 if result.violations else 0)
