@@ -33,16 +33,19 @@ FAST = {
 }
 
 
-def simulate(seed, hash_seed=0, **plan):
+def simulate(seed, hash_seed=0, root=ROOT, **plan):
     """Returns the timeline, the trace and the counts."""
-    return run("--seed", str(seed), "--plan", json.dumps(FAST | plan), hash_seed=hash_seed)
+    return run(
+        "--seed", str(seed), "--plan", json.dumps(FAST | plan), hash_seed=hash_seed, root=root
+    )
 
 
-def run(*options, hash_seed=0):
+def run(*options, hash_seed=0, root=ROOT):
+    paths = os.pathsep.join(filter(None, (str(root), os.environ.get("PYTHONPATH"))))
     done = subprocess.run(
-        [sys.executable, "-m", "tests.sim.system", *options],
+        [sys.executable, "-P", "-m", "tests.sim.system", *options],
         cwd=ROOT,
-        env=os.environ | {"PYTHONHASHSEED": str(hash_seed)},
+        env=os.environ | {"PYTHONHASHSEED": str(hash_seed), "PYTHONPATH": paths},
         capture_output=True,
         text=True,
     )
@@ -50,12 +53,13 @@ def run(*options, hash_seed=0):
     return done.stdout.rpartition("seeds passed")[0]
 
 
-def test_a_seed_gives_the_same_timeline_and_trace_in_two_processes():
+def test_a_seed_gives_the_same_timeline_and_trace_in_two_processes_and_folders(tmp_path):
     plan = {"faults": ["crash", "freeze"], "users": ["two_schools", "sdk_locks", "lessons"]}
-    plan |= {"seconds": 8, "is_secure": True}
-    first, second = (simulate(1, hash_seed, **plan, has_balancer=True) for hash_seed in (1, 2))
+    plan |= {"seconds": 8, "is_secure": True, "has_balancer": True}
+    (link := tmp_path / "checkout").symlink_to(ROOT)
+    first, second = simulate(1, 1, **plan), simulate(1, 2, link, **plan)
     assert "over: " in first
-    assert first == second
+    assert first == second.replace(str(link), str(ROOT))
 
 
 @pytest.mark.parametrize(("fault", "lookup_s"), [("restart", 5), ("dead_name_servers", 0.001)])
