@@ -9,6 +9,7 @@ import fcntl
 import os
 import queue
 import random
+import secrets
 import select
 import shutil
 import socket
@@ -73,6 +74,7 @@ def replace_for_run(seed):
     os.urandom = entropy.randbytes
     for name in ("random", "getrandbits", "randbytes"):
         setattr(random.SystemRandom, name, staticmethod(getattr(entropy, name)))
+    secrets.randbits = random.Random(f"{seed} secrets").getrandbits  # bound when it was imported
 
     threading.Thread, threading.Lock, threading.RLock = kernel.Thread, kernel.Lock, kernel.RLock
     queue.SimpleQueue, threading.Event = kernel.SimpleQueue, kernel.Event
