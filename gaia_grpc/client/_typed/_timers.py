@@ -25,7 +25,7 @@ def tasks_under_timers(main: asyncio.Task[Any], function: object) -> set[object]
     pending: list[tuple[object, bool]] = [(main, False)]
     while pending:
         future, is_inside = item = pending.pop()
-        if not isinstance(future, asyncio.Future) or item in seen:
+        if not asyncio.isfuture(future) or item in seen:
             continue
         seen.add(item)
         coroutine = function if future is main else _coroutine_of(future)
