@@ -1,6 +1,6 @@
-"""Registers a worker again and extends its claims, if its heartbeat asks for that.
+"""Registers a worker again, extends its claims and names the ended ones, if its heartbeat asks.
 
-These are the commands that the worker could send itself, with its own rights.
+These are the calls that the worker could send itself, with its own rights.
 """
 
 from __future__ import annotations
@@ -79,8 +79,9 @@ class Renewals:
                     raise
                 await self._register_again(request.session_id, context)
                 response = await self._beat(request, context)
-            if request.claim_tokens and response.session.claimed_tasks:
-                await self._extend_due(response.session, set(request.claim_tokens), context)
+            if tokens := set(request.claim_tokens):
+                held = await self._renew(response.session, tokens, context)
+                response.ended_claim_tokens.extend(sorted(tokens - held))
             call.end(response)
         except Exception as error:  # the interceptor maps it
             call.end(error)
@@ -90,7 +91,9 @@ class Renewals:
     ) -> session_pb2.HeartbeatResponse:
         call = AwaitedCall(request)
         self._heartbeats.add(call, log_timeout_s(context, self._ingress.consensus))
-        response: session_pb2.HeartbeatResponse = await call.wait()
+        # Calls of the same moment share one response, but each has its own ended claims.
+        response = session_pb2.HeartbeatResponse()
+        response.CopyFrom(await call.wait())
         return response
 
     async def _register_again(self, session_id: str, context: Context) -> None:
@@ -107,10 +110,16 @@ class Renewals:
                 )
                 await self._ingress.submit(context, command_pb2.Command(deregister_session=undo))
 
-    async def _extend_due(
+    async def _renew(
         self, session: session_pb2.Session, tokens: Collection[int], context: Context
-    ) -> None:
-        """Leaves out claims that outlast the session by far, which saves most writes."""
+    ) -> set[int]:
+        """Extends the named claims, and returns the tokens of those that the session holds.
+
+        It leaves out claims that outlast the session by far, which saves most writes.
+        """
+        valid: set[int] = set()
+        if not session.claimed_tasks:
+            return valid
         ahead_ms = 2 * await self._settings.number("session.failed_after")
         due_ms = session.last_heartbeat_time.ToMilliseconds() + ahead_ms
         held = task_pb2.ListTasksRequest(
@@ -121,8 +130,9 @@ class Renewals:
             named = [task for task in page.tasks if task.claim_token in tokens]
             due = [task for task in named if task.claim_expire_time.ToMilliseconds() <= due_ms]
             await asyncio.gather(*(self._extend(task, context) for task in due))
+            valid.update(task.claim_token for task in named)
             if not page.next_page_token:
-                return
+                return valid
             held.page_token = page.next_page_token
 
     async def _extend(self, task: task_pb2.Task, context: Context) -> None:

@@ -101,6 +101,38 @@ async def test_only_named_claims_of_the_session_are_extended_and_only_when_due(s
         assert len(extensions) == 1 + 2 * len(running)
 
 
+async def ended(peer, session, tasks, **fields):
+    tokens = [task.claim_token for task in tasks]
+    request = {"session_id": session.session_id, "claim_tokens": tokens, **fields}
+    return list((await call(peer, "Heartbeat", **request)).ended_claim_tokens)
+
+
+async def test_each_heartbeat_names_those_of_its_claims_that_have_ended(serve):
+    async with serve({"task.claim_timeout": "20s"}) as peer:
+        session, other = await peer.register(max_concurrent_tasks=120), await peer.register("other")
+        expired, *running, cancelled = held = await hold(peer, session, 120)
+        [foreign] = await hold(peer, other)
+        assert await ended(peer, session, held[1:]) == []
+        await call(peer, "CancelTask", task_id=cancelled.task_id)
+        for _ in range(2):
+            await peer.node.let_pass(11_000)
+            assert await ended(peer, session, held[1:]) == [cancelled.claim_token]
+        named = [foreign, cancelled, *held]
+        tokens = sorted(each.claim_token for each in (expired, cancelled, foreign))
+        together = (ended(peer, session, each) for each in (named, running, []))
+        assert await asyncio.gather(*together) == [tokens, [], []]
+
+
+async def test_all_claims_of_a_session_that_registers_again_have_ended(peer):
+    session = await peer.register()
+    [lost] = await hold(peer, session)
+    await peer.node.let_pass(31_000)
+    assert await ended(peer, session, [lost], register_again=True) == [lost.claim_token]
+    await peer.node.let_pass(5_000)
+    [again] = (await call(peer, "ClaimTasks", session_id=session.session_id)).tasks
+    assert await ended(peer, session, [lost, again]) == [lost.claim_token]
+
+
 @pytest.mark.parametrize("wait", [None, {"seconds": 1}])
 async def test_a_claim_fails_what_is_over_budget_and_returns_the_rest(peer, wait):
     session = await peer.register(estimate={"cost_micros": 5}, max_concurrent_tasks=2)

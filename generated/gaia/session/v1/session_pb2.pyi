@@ -343,7 +343,7 @@ class HeartbeatRequest(_message.Message):
     @_builtins.property
     def claim_tokens(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Tokens of the tasks that the worker still runs, at most 2,000. Their claims are extended when
-        they would end within twice session.failed_after. Stale tokens are ignored.
+        they would end within twice session.failed_after. The response names those that have ended.
         """
 
     def __init__(
@@ -371,6 +371,7 @@ class HeartbeatResponse(_message.Message):
     SESSION_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    ENDED_CLAIM_TOKENS_FIELD_NUMBER: _builtins.int
     term: _builtins.int
     """Term of the log entry."""
     applied_index: _builtins.int
@@ -379,16 +380,26 @@ class HeartbeatResponse(_message.Message):
     def session(self) -> Global___Session:
         """The session after the heartbeat."""
 
+    @_builtins.property
+    def ended_claim_tokens(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Those of the request's claim_tokens that the session no longer holds, each once, in ascending
+        order. The task was cancelled, deleted or ended, its claim or deadline expired, or the session
+        failed. Stop that work: an ended claim never comes back. A claim that the worker has just ended
+        itself is named too. Each heartbeat names a token again for as long as the request has it, so a
+        lost response loses nothing.
+        """
+
     def __init__(
         self,
         *,
         session: Global___Session | None = ...,
         term: _builtins.int = ...,
         applied_index: _builtins.int = ...,
+        ended_claim_tokens: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["session", b"session"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "session", b"session", "term", b"term"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "ended_claim_tokens", b"ended_claim_tokens", "session", b"session", "term", b"term"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
