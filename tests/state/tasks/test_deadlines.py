@@ -144,6 +144,19 @@ def test_a_requeued_task_has_no_deadline() -> None:
     assert not task.HasField("deadline_time")
 
 
+def test_optional_fields_that_have_become_empty_are_removed_as_in_a_snapshot() -> None:
+    log = Log()
+    session = log.register("worker")
+    log.enqueue()
+    log.fail(log.claim(session)[0], error_type="OSError")
+    late = log.enqueue("other", deadline_ms=1_000)
+    log.advance(1_000)
+    assert len(log.tasks()._store.extras) == 2
+    log.fail(log.claim(session)[0])
+    log.do(requeue_task={"task_id": late})
+    assert len(log.tasks()._store.extras) == 0
+
+
 def test_at_one_instant_the_deadline_comes_first() -> None:
     """It comes before the expiry of the claim, the end of a wait and the session's failure."""
     log = Log(("task.claim_timeout", "10s"))
