@@ -2,8 +2,6 @@
 
 import asyncio
 import socket
-import subprocess
-import sys
 from contextlib import closing
 
 import anyio
@@ -14,27 +12,8 @@ from gaia.cluster.v1.cluster_pb2 import GetStatusRequest
 from gaia_grpc.app import App
 from gaia_grpc.client import Client, connect_blocking
 from gaia_grpc.errors import GaiaError, UnavailableError
-from gaia_grpc.testing import peer_environment
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually
-
-AT_EXIT = """
-import atexit, sys
-atexit.register(lambda: (client.close(), app.close()))
-atexit.register(lambda: print("after the SDK's handler", bool(echo.enqueue_blocking(3).task_id)))
-from gaia_grpc.app import App
-from gaia_grpc.client import connect_blocking
-
-app = App(sys.argv[1])
-
-@app.task("echo")
-def echo(number: int) -> int:
-    return number
-
-atexit.register(lambda: print(client.tasks.get(echo.enqueue_blocking(2).task_id).task.payload))
-client = connect_blocking(sys.argv[1])
-echo.enqueue_blocking(1)
-"""
 
 
 def echo(number: int) -> int:
@@ -54,20 +33,6 @@ async def test_clients_that_connect_at_their_first_call_fail_over(gaia_cluster):
             await cluster.aio.terminate(leader)
             handle = await task.enqueue(2)
             assert (await client.tasks.get(handle.task_id)).task.payload == b"2"
-
-
-def test_exit_handlers_can_call_and_close(cluster1):
-    command = [
-        sys.executable,
-        "-c",
-        AT_EXIT,
-        cluster1.addresses[0].replace("127.0.0.1", "localhost"),
-    ]
-    done = subprocess.run(
-        command, env=peer_environment(), capture_output=True, text=True, timeout=PATIENCE_S
-    )
-    assert (done.returncode, done.stderr) == (0, "")
-    assert done.stdout == "b'2'\nafter the SDK's handler True\n"
 
 
 async def test_closing_an_app_fails_its_open_calls_and_the_next_call_connects(cluster1):

@@ -25,7 +25,7 @@ HELPERS = {"serve_peer", "serve_school", "ClientPort", "create_nghttp2_server"}
 SECOND_RUN = pytest.param(NGHTTP2, marks=[pytest.mark.slow, pytest.mark.uncounted])
 """The lines of the transport are counted in tests/http2, and all others in the first run."""
 ABOUT_CONNECTIONS = (
-    "test_bad_input", "test_cut_off", "test_hosts", "test_other_clients", "test_secure_cluster",
+    "test_bad_input", "test_cut_off", "test_other_clients", "test_secure_cluster",
     "test_streamed_calls", "test_life_cycle",
 )  # fmt: skip
 """Files in e2e/."""
@@ -38,7 +38,7 @@ ONCE = (
 """These are costly, and about what the state or the manual says. Others make the same calls.
 The test of conformance chooses its own transports."""
 TRANSPORT_SPECIFIC = (
-    "e2e/test_hosts.py", "services/streams/test_stream.py", "services/test_binding.py",
+    "services/streams/test_stream.py", "services/test_binding.py",
     "services/test_flat_path.py", "services/test_interceptor.py", "services/test_keepalive.py",
     "services/test_limits.py", "services/test_renewal.py", "services/test_response_budget.py",
     "services/test_trailers.py", "services/test_undelivered.py",

@@ -11,6 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from gaia_grpc.cli.main import main
+from gaia_grpc.client import connect_blocking
 from gaia_grpc.errors import ConfigError, StartupError
 from gaia_grpc.testing import Cluster, free_ports, peer_environment
 from gaia_grpc.testing import cluster as cluster_module
@@ -194,3 +196,13 @@ def test_a_failed_test_shows_the_peers_logs(tmp_path: Path) -> None:
     assert done.returncode == 1
     assert "gaia peers" in done.stdout
     assert "what n1 said" in done.stdout
+
+
+def test_a_secure_test_cluster_starts_from_a_secure_backup(gaia_cluster, tmp_path):
+    old, file = gaia_cluster(1, secure=True), tmp_path / "old.backup"
+    with connect_blocking(old.addresses, credentials=old.credentials) as client:
+        task_id = client.tasks.enqueue("grade", b"essay").task.task_id
+    assert main(["backup", str(file), "--credentials", old.credentials]) == 0
+    new = gaia_cluster(2, secure=True, backup=file)
+    with connect_blocking(new.addresses[1], credentials=new.credentials) as client:
+        assert client.tasks.get(task_id).task.payload == b"essay"

@@ -3,7 +3,7 @@
 asyncio keeps the running loop, the current task and the hooks of async generators for each system
 thread, which all greenlets share. So all code would seem to run on the SDK's loop: Django would
 refuse its queries, and a second loop could not start. A trace function of greenlet therefore saves
-and restores that state at each switch.
+and restores that state at each switch. The SDK's own loop needs the same under eventlet.
 """
 
 from __future__ import annotations
@@ -32,15 +32,21 @@ def has_green_threads() -> bool:
     return monkey is not None and bool(monkey.is_module_patched("threading"))
 
 
+def has_eventlet_threads() -> bool:
+    patcher = sys.modules.get("eventlet.patcher")
+    return patcher is not None and bool(patcher.is_monkey_patched("thread"))
+
+
 def adapt_to_gevent(transport: str) -> None:
-    """Prepares this thread and its running loop for a client. Does nothing without gevent."""
-    if not has_green_threads():
-        return
-    if transport == GRPCIO:
+    """Prepares this thread and its running loop for a client. Does nothing without greenlets."""
+    library = "gevent" if has_green_threads() else "eventlet" if has_eventlet_threads() else ""
+    if library and transport == GRPCIO:
         raise ConfigError(
-            "grpcio hangs under gevent's patched threads: install the extra `nghttp2`, and "
+            f"grpcio hangs under {library}'s patched threads: install the extra `nghttp2`, and "
             'connect with transport="nghttp2"'
         )
+    if library != "gevent":
+        return
     _trace_switches()
     loop = _get_running_loop()
     if loop is not None and not _is_cooperative(loop) and loop not in _yielding_loops:
@@ -58,14 +64,17 @@ def running_loop() -> Loop | None:
 def new_green_loop() -> Loop:
     """Returns a loop that lets other greenlets run while it waits, whatever asyncio's policy is."""
     _trace_switches()
-    selector = import_module("gevent.selectors").GeventSelector()
+    if has_green_threads():
+        selector, library = import_module("gevent.selectors").GeventSelector(), "gevent"
+    else:
+        selector, library = import_module("eventlet.green.selectors").SelectSelector(), "eventlet"
     select = selector.select
 
     def select_in_parent(timeout: float | None = None) -> Any:
         events = select(timeout)
         if is_forked():
             # Unlike a thread, a greenlet survives a fork. It would read the parent's responses.
-            import_module("gevent.event").Event().wait()
+            import_module(f"{library}.event").Event().wait()
         _trace_switches()
         return events
 
@@ -91,7 +100,9 @@ def _yield_regularly(loop: Loop) -> None:
 @cache
 def _system_thread() -> Any:
     """Its attribute `owner` is the greenlet whose state asyncio has in this system thread."""
-    return sys.modules["gevent.monkey"].get_original("_thread", "_local")()
+    if has_green_threads():
+        return sys.modules["gevent.monkey"].get_original("_thread", "_local")()
+    return sys.modules["eventlet.patcher"].original("_thread")._local()
 
 
 def _trace_switches() -> None:

@@ -6,14 +6,19 @@ Its event loop runs in a daemon thread, until the client is closed or the progra
 from __future__ import annotations
 
 import asyncio
-import atexit
 import concurrent.futures
 import sys
 import threading
 from collections.abc import Callable, Coroutine
 from typing import Any, Protocol, TypeVar
 
-from gaia_grpc.client.process._gevent import has_green_threads, new_green_loop, running_loop
+from gaia_grpc.client.process._exits import after_exit_handlers, at_end_of_child
+from gaia_grpc.client.process._gevent import (
+    has_eventlet_threads,
+    has_green_threads,
+    new_green_loop,
+    running_loop,
+)
 from gaia_grpc.client.process.home import Loop, is_forked, require_process
 from gaia_grpc.client.process.systems import result_of
 from gaia_grpc.common import event_loop
@@ -22,6 +27,7 @@ from gaia_grpc.errors import FailedPreconditionError, GaiaError, UnavailableErro
 R = TypeVar("R")
 
 CLOSED_DURING_CALL = "the client was closed during the call"
+PROGRAM_IS_ENDING = "the program is ending: make this call earlier, or in an atexit handler"
 
 _running: dict[LoopThread, None] = {}
 
@@ -69,6 +75,7 @@ class LoopCalls:
             require_process()
             if self.is_stopped:
                 raise UnavailableError("the client is closed")
+            _require_threads()
             if blocks and running_loop() is self.loop:
                 raise FailedPreconditionError(
                     "a blocking call within an async handler would block its event loop: make "
@@ -88,6 +95,9 @@ class LoopCalls:
         self, coroutine: Coroutine[Any, Any, R], waiting: concurrent.futures.Future[R]
     ) -> None:
         """Starts the task on the loop. If the task or `waiting` is cancelled, so is the other."""
+        if (sniffio := sys.modules.get("sniffio")) is not None:
+            # This context is a copy of the caller's, which may tell anyio and httpx to use trio.
+            sniffio.current_async_library_cvar.set(None)
         task = self.loop.create_task(coroutine)
 
         def pass_result(task: asyncio.Task[R]) -> None:
@@ -115,16 +125,17 @@ class LoopThread(LoopCalls):
 
     def __init__(self) -> None:
         require_process()
+        _require_threads()
         self._started: concurrent.futures.Future[Loop] = concurrent.futures.Future()
         self._stop = asyncio.Event()
         self._thread = threading.Thread(target=self._run_loop, name="gaia client", daemon=True)
         self._thread.start()
         super().__init__(self._started.result())
         _running[self] = None
-        self._finalizer = _at_end_of_child(self.stop)
+        at_end_of_child(_stop_all)
 
     def _run_loop(self) -> None:
-        new_loop = new_green_loop if has_green_threads() else None
+        new_loop = new_green_loop if has_green_threads() or has_eventlet_threads() else None
         try:
             with asyncio.Runner(loop_factory=new_loop) as runner:
                 runner.get_loop().set_exception_handler(_handle_loop_error)
@@ -143,8 +154,6 @@ class LoopThread(LoopCalls):
     def stop(self) -> None:
         """Cancels all tasks on the loop and ends the thread; idempotent."""
         _running.pop(self, None)
-        if self._finalizer is not None:
-            self._finalizer.cancel()
         if not self.is_stopped:
             self.is_stopped = True
             self.loop.call_soon_threadsafe(self._stop.set)
@@ -177,22 +186,17 @@ def _handle_loop_error(loop: asyncio.AbstractEventLoop, context: dict[str, Any])
         event_loop.report_error(loop, context)
 
 
-def _at_end_of_child(stop: Callable[[], None]) -> Any:
-    """Children of `multiprocessing` end without `atexit`. In one, it returns a finalizer."""
-    multiprocessing = sys.modules.get("multiprocessing.process")
-    if multiprocessing is None or multiprocessing.parent_process() is None:
-        return None
-    from multiprocessing.util import Finalize
-
-    return Finalize(None, stop, exitpriority=0)
+def _require_threads() -> None:
+    """While the interpreter unloads its modules, no other thread runs, so a call would hang."""
+    if sys.is_finalizing():
+        raise UnavailableError(PROGRAM_IS_ENDING)
 
 
-@atexit.register
 def _stop_all() -> None:
-    """Ends the loops before the interpreter unloads the modules that they use.
-
-    It is registered at import, so the program's own exit handlers run first and can make calls.
-    """
+    """Ends the loops before the interpreter unloads the modules that they use."""
     if not is_forked():
         for thread in reversed(list(_running)):
             thread.stop()
+
+
+after_exit_handlers(_stop_all)

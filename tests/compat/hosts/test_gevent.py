@@ -46,7 +46,7 @@ def test_django_under_gunicorn_serves_concurrent_requests(environment, tmp_path)
         listener = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
         command = [sys.executable, "-m", "gunicorn", "-k", "gevent", "--no-control-socket"]
         command += ["--bind", f"fd://{listener.fileno()}", "--graceful-timeout", "5"]
-        command += ["--pythonpath", HERE, "django_site"]
+        command += ["--pythonpath", HERE, "gevent_site"]
         server = stack.enter_context(
             subprocess.Popen(command, env=environment, cwd=tmp_path, pass_fds=[listener.fileno()])
         )

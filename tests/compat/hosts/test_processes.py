@@ -9,12 +9,14 @@ from pathlib import Path
 import pytest
 
 from gaia_grpc.http2.choice import TRANSPORTS
-from tests.client.conftest import Connect
+from tests.client.conftest import Connect, connect, peers
 from tests.client.fake_peer import FakePeer
 from tests.client.test_buffer import Store
 from tests.client.test_locks import Lock
 from tests.client.test_systems import ENVIRONMENT
 from tests.support.patience import PATIENCE_S
+
+__all__ = ["connect", "peers"]
 
 Peers = tuple[FakePeer, FakePeer]
 APPS = Path(__file__).parent / "ending_apps.py"

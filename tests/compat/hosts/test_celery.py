@@ -1,0 +1,34 @@
+"""The processes of a Celery worker send their last metrics."""
+
+from pathlib import Path
+
+import pytest
+
+from gaia_grpc.client import connect_blocking
+from tests.compat.hosts.programs import run_python
+
+WORKER = ("-m", "celery", "-A", "celery_site", "worker", "--concurrency", "1")
+ALONE = ("--without-gossip", "--without-mingle", "--without-heartbeat")
+
+
+def run_worker(cluster, student_id, *options, **variables):
+    """Returns the ended worker, and the number of metrics that the cluster has counted."""
+    folder = Path(__file__).parent
+    done = run_python(
+        cluster, *WORKER, *ALONE, *options, folder=folder, STUDENT=student_id, **variables
+    )
+    with connect_blocking(cluster.addresses) as client:
+        return done, client.metrics.aggregate(student_id, "chess").aggregate.metrics[0].count
+
+
+def test_a_child_that_is_replaced_and_one_that_is_stopped(cluster1):
+    done, count = run_worker(cluster1, "prefork", "--max-tasks-per-child", "2")
+    assert count == 3 * 7
+    assert done.stdout.count("a child has ended") == 2, done.stderr
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("pool", ["eventlet", "gevent", "threads"])
+def test_a_pool_without_children(cluster1, pool):
+    _, count = run_worker(cluster1, pool, "--pool", pool, GAIA_TRANSPORT="nghttp2")
+    assert count == 3 * 7
