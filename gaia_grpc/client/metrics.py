@@ -116,8 +116,13 @@ class MetricsApi:
         check_plain_ids(source_id=source_id, timeline_id=timeline_id)
         self._buffers_made += 1
         number = self._buffers_made
-        source_id = source_id or f"{self._connection.client_id}:{number}"
-        source = spool.source if spool else self.publisher.source(source_id, source_epoch)
+        if spool:
+            source = spool.source
+        elif source_id:  # a later buffer with this id must continue its sequence
+            source = self.publisher.source(source_id, source_epoch)
+        else:
+            own_id = f"{self._connection.client_id}:{number}"
+            source = self.publisher._new_source(own_id, source_epoch)
         buffer = MetricsBuffer(
             self.publisher,
             source,

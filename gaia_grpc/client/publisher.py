@@ -67,9 +67,12 @@ class MetricsPublisher:
         """Returns the source with this id. The default epoch is its start time in milliseconds."""
         source = self._sources.get(source_id)
         if source is None:
-            source = Source(source_id, self._wall_clock() if epoch is None else epoch)
-            self._sources[source_id] = source
+            source = self._sources[source_id] = self._new_source(source_id, epoch)
         return source
+
+    def _new_source(self, source_id: str, epoch: int | None) -> Source:
+        """Returns a source that lives only as long as its buffer and its batches."""
+        return Source(source_id, self._wall_clock() if epoch is None else epoch)
 
     def adopt(self, source: Source) -> None:
         """Adds a source with a spool, and sends the batches that are left in it."""

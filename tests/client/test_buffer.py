@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 from collections.abc import Iterable
 
 import grpc
@@ -11,6 +12,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import MetricsBuffer
 from gaia_grpc.client import publisher as publisher_module
+from gaia_grpc.client.source import Source
 from gaia_grpc.errors import InvalidArgumentError, UnavailableError
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, refuse
@@ -376,3 +378,22 @@ async def test_closing_without_a_cluster_says_what_was_lost(peers: Peers, connec
         await buffer.close(timeout=0.2)
     assert buffer.counters.dropped == 1
     assert_adds_up(buffer)
+
+
+async def test_closed_buffers_leave_only_their_named_sources(peers, connect):
+    def sources():
+        gc.collect()
+        found = [each for each in gc.get_objects() if type(each) is Source]
+        return [each.source_id for each in found if each.source_id.startswith("leaking")]
+
+    store, client = Store(*peers), await connect(peers[0], client_id="leaking")
+
+    async def request(source_id):
+        options = {"student_id": "ana", "app_name": "quiz", "source_id": source_id}
+        async with client.metrics.buffer(**options) as buffer:
+            buffer.record("keypress")
+
+    for source_id in (None, None, None, "leaking-tablet", "leaking-tablet"):
+        await request(source_id)
+    assert len(store.metrics()) == 5
+    assert sources() == ["leaking-tablet"]
