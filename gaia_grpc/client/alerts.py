@@ -51,7 +51,8 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
             cluster_id: the cluster that `after_sequence` belongs to, if known.
             progress_interval: longest silence of a healthy peer, in seconds.
             address: the peer to ask first.
-            timeout: seconds without an answer from any peer before an error; None never gives up.
+            timeout: seconds without an answer from any peer before an error. None gives up only if
+                a proxy refuses the new stream for the client's timeout.
         """
         check_argument("cluster_id", "str", cluster_id)
         progress_interval = to_seconds(progress_interval)

@@ -48,6 +48,8 @@ PROXY_ERROR = "PROXY_ERROR"
 """Reason if no peer wrote the status. The outcome is unknown even after a 404: a proxy may send its
 error page after it has forwarded the request."""
 
+_NOT_FROM_PEER = "the response is not from a GAIA peer"
+
 _OWN_TEXTS = {
     grpc.StatusCode.UNIMPLEMENTED: re.compile(
         "Method not (found|implemented)!|can't be in a batch"
@@ -138,6 +140,16 @@ def is_proxy_response(error: BaseException | None) -> bool:
     )
 
 
+def names_proxy_refusal(error: GaiaError) -> bool:
+    """Returns whether a proxy refused the call, or the StreamCalls that was to carry it."""
+    return _NOT_FROM_PEER in error.message
+
+
+def names_proxy(error: GaiaError) -> bool:
+    """The same for any response of a proxy, also if it only reports that no peer runs."""
+    return names_proxy_refusal(error) or _HTTP_ERROR.search(error.message) is not None
+
+
 def _is_from_proxy(code: grpc.StatusCode, text: str) -> bool:
     """Returns whether a status without a reason comes from neither a peer nor gRPC itself."""
     if code.name in ("UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"):
@@ -155,7 +167,7 @@ def _proxy_text(code: grpc.StatusCode, text: str) -> str:
         cause = "a proxy blocks the call"
     else:
         cause = "a proxy has no route to the cluster, or the address belongs to another server"
-    return f"the response is not from a GAIA peer ({code.name}: {text}); probably {cause}"
+    return f"{_NOT_FROM_PEER} ({code.name}: {text}); probably {cause}"
 
 
 def _unreachable_text(text: str) -> str:

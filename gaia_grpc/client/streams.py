@@ -66,7 +66,8 @@ class ResumableStream(Generic[Request, Response]):
             method: chooses the stub's method.
             make_request: returns the request for each connect, with the present cursor.
             silence: seconds without a message after which another peer is asked.
-            timeout: seconds without an answer from any peer before an error; None never gives up.
+            timeout: seconds without an answer from any peer before an error. None gives up only if
+                a proxy refuses the new stream for the client's timeout.
             address: the peer to ask first; by default the one that calls go to.
             may_spread: whether the default is any peer, once the client has many streams.
         """

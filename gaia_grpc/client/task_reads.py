@@ -106,7 +106,8 @@ class TaskReads(TaskPolicies):
             offset: number of bytes to skip.
             claim_token: the attempt that `offset` refers to; by default the current one.
             follow: with False, the stream ends after the output that exists now.
-            timeout: seconds without a response from any peer before an error; None never gives up.
+            timeout: seconds without a response from any peer before an error. None gives up only if
+                a proxy refuses the new stream for the client's timeout.
         """
         request = task_pb2.WatchOutputRequest(
             task_id=task_id_of(task, "task"),

@@ -64,7 +64,8 @@ class StateWatch(Subscription[Response], Generic[Request, Response]):
             resync: returns a RESYNC message.
             interval: longest silence of a healthy peer, in seconds.
             address: the peer to ask first.
-            timeout: seconds without an answer from any peer before an error; None never gives up.
+            timeout: seconds without an answer from any peer before an error. None gives up only if
+                a proxy refuses the new stream for the client's timeout.
         """
         self._base_request = request
         interval = to_seconds(interval)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import logging
 import math
 from collections.abc import Callable, Coroutine
 from functools import partial
@@ -18,14 +19,20 @@ from gaia_grpc.client._failover._stream import Inbox
 from gaia_grpc.client.connection import Connection, Way
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Attempts, Next
+from gaia_grpc.client.rpc_errors import names_proxy, names_proxy_refusal
 from gaia_grpc.common.channels import REQUIRE_LEADER
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError
 
+LOG = logging.getLogger("gaia_grpc.streams")
 FIRST_MESSAGE_S = 5.0
 HEDGE_AFTER_S = 1.0
 """Behind a load balancer, a new stream without a response for so long may be at a frozen peer."""
 SPREAD_FROM_STREAMS = 100
 """Each open stream costs its peer CPU time. So many are too many for the leader alone."""
+REFUSALS_APART_S = 30.0
+"""A proxy's refusal so long after the previous one begins a new series, as around its restart."""
+WARNING_INTERVAL_S = 60.0
+"""All streams of a client together warn of a proxy at most so often."""
 
 Read = Callable[[Link, float], Coroutine[Any, Any, Any]]
 """Waits for the next message, at most so many seconds."""
@@ -40,6 +47,8 @@ class Reader(Operation):
     rpc: Any = None
     _way: Way[Any] | None = None
     _read: Read | None = None
+    _has_reached_peer = False
+    _first_refusal_s = _last_refusal_s = -math.inf
 
     def __init__(
         self,
@@ -68,7 +77,7 @@ class Reader(Operation):
                 within_s = FIRST_MESSAGE_S * (1 + self.failures // peers.members)
         if not isinstance(message := await self._read(link, within_s), Message):
             raise OutcomeUnknownError("the peer ended the stream")
-        self.failures = 0
+        self.failures, self._has_reached_peer = 0, True
         if self.rpc is not None:
             self.patience_s = math.inf  # from now on, its progress messages replace pings
         way.arrived(message)
@@ -158,11 +167,40 @@ class Reader(Operation):
         return Next.OTHER_PEER if is_internal else step
 
     def final_error(self, attempts: Attempts, pause_s: float) -> GaiaError | None:
-        failing_s = asyncio.get_running_loop().time() - self._failing_since_s
-        if self._timeout_s is not None and failing_s >= self._timeout_s:
-            return attempts.final_error(read=True, timeout_s=self._timeout_s, request_id="")
+        now_s, failure = asyncio.get_running_loop().time(), attempts.last
+        failing_s, timeout_s = now_s - self._failing_since_s, self._timeout_s
+        if timeout_s is not None and failing_s >= timeout_s:
+            return attempts.final_error(read=True, timeout_s=timeout_s, request_id="")
+        if failure is not None and names_proxy(failure):
+            if timeout_s is None and self._is_refused_for_good(failure, now_s):
+                return attempts.final_error(read=True, timeout_s=self.caller.timeout, request_id="")
+            if failing_s >= self.caller.timeout:
+                self._warn(failure, failing_s, now_s)
         self.on_reconnect()
         return None
+
+    def _is_refused_for_good(self, failure: GaiaError, now_s: float) -> bool:
+        """Returns whether a proxy has refused a new stream for as long as a call may take.
+
+        A stream that has had a message outlasts any refusal. So does a new one if the proxy only
+        reports that no peer runs.
+        """
+        if self._has_reached_peer or not names_proxy_refusal(failure):
+            self._last_refusal_s = -math.inf
+            return False
+        if now_s - self._last_refusal_s > REFUSALS_APART_S:
+            self._first_refusal_s = now_s
+        self._last_refusal_s = now_s
+        return now_s - self._first_refusal_s >= self.caller.timeout
+
+    def _warn(self, failure: GaiaError, failing_s: float, now_s: float) -> None:
+        if now_s - self.supervisor.proxy_warning_s >= WARNING_INTERVAL_S:
+            self.supervisor.proxy_warning_s = now_s
+            LOG.warning(
+                "a stream has not passed a proxy for %.0f s, and keeps trying: %s",
+                failing_s,
+                failure.message,
+            )
 
     def drop(self) -> None:
         """Cancels the stream."""

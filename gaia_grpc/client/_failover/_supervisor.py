@@ -43,6 +43,8 @@ class Supervisor:
         self.windows = Windows()
         self.share = random.random()
         """Chooses the peer that gets the metrics for which nobody waits."""
+        self.proxy_warning_s = -math.inf
+        """Loop time at which a stream last warned of a proxy's responses."""
         self._links: dict[Link, None] = {}
         self._current: dict[tuple[Peer, Metadata | None], Link] = {}
         """Those that get new attempts."""
