@@ -1,6 +1,7 @@
 """All that tests of an app need: real clusters, simulated students, and checks for leaks.
 
 plugin.py       pytest fixtures, and the peers' logs in the report of a failed test
+_apps.py        points each `App` at the test's cluster, and runs its worker
 cluster.py      `Cluster`: starts peers, kills, pauses and restarts them
 aio.py          an older path of its `AsyncCluster`
 observed.py     the part of `Cluster` that reads, waits and compares

@@ -4,44 +4,84 @@ The tests of a module share `cluster1`, `cluster3` and `cluster5`. Before each t
 paused peers run again. `gaia_cluster` starts clusters with your own settings for one test, and
 `gaia_module_cluster` for one module. If a test fails, the report shows the end of every peer's log.
 A test with the fixture `no_leaks` fails if it leaves something behind.
+
+An `App` without addresses of its own calls the test's first cluster, unless the test sets
+GAIA_CLUSTER itself. `gaia_worker` runs its tasks.
 """
 
 from __future__ import annotations
 
+import asyncio
 import inspect
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import ExitStack
-from functools import wraps
+from functools import partial, wraps
 from typing import Any
 
 import pytest
 
+from gaia_grpc.app import App
+from gaia_grpc.client import Worker
+from gaia_grpc.client._typed._caller import Caller
+from gaia_grpc.testing._apps import Apps
 from gaia_grpc.testing.cluster import LIVE, Cluster
 from gaia_grpc.testing.leaks import NoLeaks
 from gaia_grpc.testing.process import PATIENCE_S
 
 MakeCluster = Callable[..., Cluster]
 
+_APPS = pytest.StashKey[Apps]()
+_STARTED = pytest.StashKey[list[Cluster]]()
+"""The clusters that were started for a test or a module."""
+_START_DEFAULT = pytest.StashKey[Callable[[], Cluster]]()
 
-def _maker(stack: ExitStack) -> MakeCluster:
+
+def _apps(config: pytest.Config) -> Apps:
+    """A `conftest.py` that only imports some fixtures gets no `pytest_configure`."""
+    if _APPS not in config.stash:
+        config.add_cleanup(partial(setattr, Caller, "redirect", Caller.redirect))
+        apps = config.stash[_APPS] = Apps()
+        Caller.redirect = apps.redirect
+    return config.stash[_APPS]
+
+
+def _maker(stack: ExitStack, request: pytest.FixtureRequest) -> MakeCluster:
     def make(peers: int = 3, **options: Any) -> Cluster:
-        return stack.enter_context(Cluster(peers, **options))
+        cluster = stack.enter_context(Cluster(peers, **options))
+        request.node.stash.setdefault(_STARTED, []).append(cluster)
+        _apps(request.config).close_outdated()
+        return cluster
 
     return make
 
 
+def _cluster_of(item: pytest.Item) -> Cluster | None:
+    """Returns the first running cluster that the test has from a fixture, or has started."""
+    fixtures: dict[str, object] = getattr(item, "funcargs", {})
+    if (cluster := _first_running([*fixtures.values(), *item.stash.get(_STARTED, [])])) is not None:
+        return cluster
+    if (start_default := item.stash.get(_START_DEFAULT, None)) is not None:
+        return start_default()
+    module = item.getparent(pytest.Module) if "gaia_module_cluster" in fixtures else None
+    return None if module is None else _first_running(module.stash.get(_STARTED, []))
+
+
+def _first_running(values: Iterable[object]) -> Cluster | None:
+    return next((each for each in values if isinstance(each, Cluster) and each in LIVE), None)
+
+
 @pytest.fixture
-def gaia_cluster() -> Iterator[MakeCluster]:
+def gaia_cluster(request: pytest.FixtureRequest) -> Iterator[MakeCluster]:
     """Starts clusters that stop after the test: `gaia_cluster(3, settings={...})`."""
     with ExitStack() as stack:
-        yield _maker(stack)
+        yield _maker(stack, request)
 
 
 @pytest.fixture(scope="module")
-def gaia_module_cluster() -> Iterator[MakeCluster]:
+def gaia_module_cluster(request: pytest.FixtureRequest) -> Iterator[MakeCluster]:
     """Starts clusters that stop after the module."""
     with ExitStack() as stack:
-        yield _maker(stack)
+        yield _maker(stack, request)
 
 
 @pytest.fixture(scope="module")
@@ -76,15 +116,36 @@ def cluster5(_shared_clusters: Callable[[int], Cluster]) -> Cluster:
 
 
 @pytest.fixture
+def gaia_worker(
+    request: pytest.FixtureRequest, _shared_clusters: Callable[[int], Cluster]
+) -> Iterator[Callable[..., Worker]]:
+    """Runs an app's tasks in a thread, until the test ends: `gaia_worker(app, concurrency=1)`.
+
+    The app and its worker use `cluster`, whatever addresses the app has. By default that is the
+    test's first cluster, or `cluster1`. The other options are those of `Worker`. After the test,
+    the app's unfinished tasks are cancelled.
+    """
+    apps, item = _apps(request.config), request.node
+    item.stash[_START_DEFAULT] = partial(_shared_clusters, 1)
+
+    def start(app: App, cluster: Cluster | None = None, **options: Any) -> Worker:
+        return apps.start_worker(app, cluster or _cluster_of(item) or _shared_clusters(1), options)
+
+    yield start
+    apps.stop_workers()
+
+
+@pytest.fixture
 def no_leaks(request: pytest.FixtureRequest) -> None:
     """Fails the test if it leaves tasks, threads, processes or open files behind."""
-    test = request.node.obj
+    test, apps = request.node.obj, _apps(request.config)
     if inspect.iscoroutinefunction(test):
 
         @wraps(test)
         async def run_async(*arguments: Any, **fixtures: Any) -> None:
             async with NoLeaks():
                 await test(*arguments, **fixtures)
+                await asyncio.to_thread(apps.reset)
 
         request.node.obj = run_async
     else:
@@ -93,8 +154,47 @@ def no_leaks(request: pytest.FixtureRequest) -> None:
         def run(*arguments: Any, **fixtures: Any) -> None:
             with NoLeaks():
                 test(*arguments, **fixtures)
+                apps.reset()
 
         request.node.obj = run
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Lets the plugin choose where apps connect."""
+    _apps(config)
+
+
+def pytest_collection_finish(session: pytest.Session) -> None:
+    """The modules under test may have loaded a `.env` file."""
+    _apps(session.config).note_exported()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    """Gives the apps the test's cluster, from its first fixture to its last."""
+    apps = _apps(item.config)
+    apps.close_outdated()
+    apps.find_cluster = partial(_cluster_of, item)
+    try:
+        return (yield)
+    finally:
+        apps.find_cluster = lambda: None
+        apps.reset()
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_call(item: pytest.Item) -> None:
+    """A fixture may have used an app before the test's cluster was ready."""
+    _apps(item.config).close_outdated()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_teardown(item: pytest.Item) -> Generator[None, None, None]:
+    """Stops the workers while their handlers still have the test's mocks and cluster."""
+    try:
+        _apps(item.config).stop_workers()
+    finally:
+        yield
 
 
 @pytest.hookimpl(wrapper=True)

@@ -12,7 +12,7 @@ def environment_for(cluster, **variables):
     return {**peer_environment(), "GAIA_CLUSTER": ",".join(cluster.addresses), **variables}
 
 
-def run_python(cluster, *arguments, code=0, folder=None, **variables):
+def run_python(cluster, *arguments, code=0, folder=None, timeout_s=PATIENCE_S, **variables):
     """Runs Python with the arguments, checks its exit code, and returns the ended process."""
     done = subprocess.run(
         [sys.executable, "-P", *arguments],
@@ -20,7 +20,7 @@ def run_python(cluster, *arguments, code=0, folder=None, **variables):
         cwd=folder,
         capture_output=True,
         text=True,
-        timeout=PATIENCE_S,
+        timeout=timeout_s,
     )
     assert done.returncode == code, done.stdout + done.stderr
     return done
