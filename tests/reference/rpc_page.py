@@ -63,9 +63,9 @@ one stream open at each peer, which counts among that peer's [streams](limits.md
   method that this page marks as retried; at a stream only until its first message. It retries no
   method that has a `request_id`, since it can't see whether you have set one. Repeat those
   yourself, and any call after `DEADLINE_EXCEEDED`, as its **Retry** says.
-- **Deadlines** are {SHORT_S} s, and {LONG_S} s for calls that wait, carry much, or are for
-  operators only. Until then a call also waits for a healthy peer, except in Node. A deadline of
-  your own can only be shorter.
+- **Deadlines** are {SHORT_S} s, and {LONG_S} s for calls that wait, may carry much in either
+  direction, or are for operators only. That suffices for 4 MiB at 1 Mbit/s. Until then a call
+  also waits for a healthy peer, except in Node. A deadline of your own can only be shorter.
 - **In a secure cluster** a channel's health checks need the token too, since they use
   `Health/Watch`; only `Health/Check` needs none. Put it into the channel's
   credentials, or remove `healthCheckConfig`. Without a valid token no peer counts as healthy, and

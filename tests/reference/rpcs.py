@@ -21,6 +21,7 @@ from gaia_grpc.services.methods import Method
 from gaia_grpc.services.port.validation import (
     Items,
     Part,
+    Prose,
     Rules,
     SchoolId,
     SchoolIds,
@@ -210,6 +211,9 @@ def _limits(message: Any, rules: Rules, prefix: str = "") -> Iterator[tuple[str,
                 text = f"If set: {describe(rule.rule)}"
             case Unless():
                 text = f"{describe(rule.rule)} Required without `{rule.other}`, and unset with it."
+            case Prose():
+                required = bool(rule.rule(""))
+                text = f"Any text: the peer cleans it, and cuts it to {rule.most:,} characters."
             case SchoolId():
                 required, text = rule.required, "A roster id."
             case SchoolIds():

@@ -106,7 +106,6 @@ async def test_bad_input_is_refused_with_its_field(client):
         ("wait", answers.get_mark(*IDS, "k", wait=61)),
         *(("references", put("5b", "r", "Why?", each)) for each in ([], [" "], ["so"] * 21)),
         ("rubric", put("5b", "r", "Why?", ["so"], rubric=["point"] * 9)),
-        ("hint", put("5b", "r", "Why?", ["so"], hint="x" * 301)),
         ("answer_ids", answers.mark("5b", [], correct=True)),
         ("marks[0].proposal.verdict", answers.report(*held, {"w-1": Proposal(marker=2)})),
         ("marks[0].proposal.marker", answers.report(*held, {"w-1": Proposal(verdict=1, marker=1)})),

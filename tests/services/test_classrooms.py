@@ -208,7 +208,6 @@ async def test_classrooms_are_imported_and_deleted_with_their_data(peer: ServedP
     [
         ([], "classrooms is required"),
         ([{"classroom_id": "caf\u00e9"}, {"classroom_id": "cafe\u0301"}], "is a duplicate"),
-        ([{"classroom_id": "a", "name": "two\nlines"}], "classrooms[0].name"),
         ([{"classroom_id": "a", "delete": True, "student_ids": ["ana"]}], "classrooms[0].delete"),
         (
             [
@@ -218,7 +217,7 @@ async def test_classrooms_are_imported_and_deleted_with_their_data(peer: ServedP
             f"at most {MAX_IMPORT_MEMBERS}",
         ),
     ],
-    ids=["empty", "twice", "name", "delete", "members"],
+    ids=["empty", "twice", "delete", "members"],
 )
 async def test_a_malformed_import_is_refused(peer: ServedPeer, items, cause) -> None:
     failure = await failure_of(importing(peer, *items))

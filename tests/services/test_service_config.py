@@ -8,6 +8,7 @@ import grpc
 import pytest
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.services.port.validation import MAX_WAIT_MS
 from gaia_grpc.services.registry import METHODS
@@ -143,6 +144,20 @@ def test_no_deadline_cuts_a_stream_or_a_wait_short():
         assert (timeout is None) == rpc.server_streaming, name
         if "wait" in rpc.input_type.fields_by_name:
             assert int(timeout.removesuffix("s")) * 1000 > MAX_WAIT_MS, name
+
+
+def test_a_short_deadline_is_only_for_small_messages():
+    """At 1 Mbit/s, 5 s carry 625 kB."""
+    short = {name for name, entry in POLICIES.items() if entry.get("timeout") == "5s"}
+    assert {"Heartbeat", "FailTask", "RenewLock"} <= short
+    large = {"EnqueueTask", "ExtendClaim", "CompleteTask", "PublishMetrics", "GetTask", "GetSet"}
+    assert not short & large
+    for method in (METHODS[PATHS[name]] for name in short):
+        assert "next_page_token" not in method.descriptor.output_type.fields_by_name
+        rules = method.rules(LimitsConfig())
+        for field in method.descriptor.input_type.fields:
+            if field.type == field.TYPE_BYTES:
+                assert rules[field.name](bytes(100_000)), field.full_name
 
 
 async def test_a_retried_read_stores_nothing(caller):

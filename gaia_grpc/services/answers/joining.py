@@ -29,6 +29,7 @@ from gaia_grpc.services.port.validation import (
     NOT_NEGATIVE,
     OPTIONAL_SCHOOL_ID,
     SCHOOL_ID,
+    SHOWN_NAME,
     Items,
     Rules,
     SchoolIds,
@@ -132,7 +133,7 @@ class JoinService(Service):
         audited=True,
         rules={
             "classroom_id": OPTIONAL_SCHOOL_ID,
-            "name": NAME,
+            "name": SHOWN_NAME,
             "teacher_id": OPTIONAL_SCHOOL_ID,
             "add_names": each(text(MAX_TYPED_NAME_CHARACTERS, least=1), MAX_OWN_STUDENTS),
             "names": Items(TYPED_NAME, MAX_JOINED, unique="student_id"),

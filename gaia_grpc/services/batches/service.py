@@ -86,7 +86,7 @@ class BatchService(Service):
         self._handlers = {path: parts.handlers[path] for path in parts.batched}
         self._parts = parts
 
-    @rpc(WORKER, CALLER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY, bulk=True)
+    @rpc(WORKER, CALLER, uses=("merged_calls",), rules={"calls": CALLS}, retry=RETRY)
     async def RunBatch(
         self, request: batch_pb2.RunBatchRequest, context: Context
     ) -> batch_pb2.RunBatchResponse:

@@ -27,7 +27,7 @@ class SchoolService(Service):
         super().__init__(ingress)
         self._directory = directory
 
-    @rpc(*EVERYBODY, uses=("list_schools",), rules=BY_ID, reads=True)
+    @rpc(*EVERYBODY, uses=("list_schools",), rules=BY_ID, reads=True, small=True)
     async def FindSchool(
         self, request: school_pb2.FindSchoolRequest, context: Context
     ) -> school_pb2.FindSchoolResponse:
