@@ -5,7 +5,7 @@ import { call } from "./cluster.js";
 
 /** Your work goes here. @param {string} payload */
 async function handle(payload) {
-  if (!/^\d+$/.test(payload)) throw new Error("the payload is no number of milliseconds");
+  if (!/^\d+$/.test(payload)) throw new Error(`no number of milliseconds: ${payload}`);
   await sleep(Number(payload));
   return `slept ${payload}`;
 }

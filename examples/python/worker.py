@@ -15,7 +15,7 @@ from gaia.task.v1 import task_pb2 as tasks
 
 def handle(payload: bytes) -> bytes:
     """Your work goes here."""
-    time.sleep(int(payload) / 1000)
+    time.sleep(float(payload) / 1000)
     return b"slept " + payload
 
 

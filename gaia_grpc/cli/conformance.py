@@ -22,6 +22,10 @@ def _command(role: str) -> Any:
     return typer.Option(f"--{role}", metavar="COMMAND", help=f"Starts a {role}; may be repeated.")
 
 
+def _also(fault: str, what: str) -> Any:
+    return typer.Option(f"--{fault}", help=f"Also test with {what}.")
+
+
 def conformance(
     context: typer.Context,
     workers: Annotated[list[str] | None, _command("worker")] = None,
@@ -33,26 +37,21 @@ def conformance(
     ] = None,
     json_output: JsonOption = False,
     transport: TransportOption = None,
-    slow_line: Annotated[
-        bool,
-        typer.Option(
-            "--slow-line", help="Also test workers with a payload of 3 MiB over 1 Mbit/s."
-        ),
-    ] = False,
+    slow_line: Annotated[bool, _also("slow-line", "a payload of 3 MiB over 1 Mbit/s")] = False,
     balanced: Annotated[
         bool, typer.Option("--balanced", help="Connect the programs through a load balancer.")
     ] = False,
-    no_route: Annotated[
-        bool, typer.Option("--no-route", help="Also test with a proxy that responds with 404.")
-    ] = False,
+    no_route: Annotated[bool, _also("no-route", "a proxy that responds with 404")] = False,
+    slow_upload: Annotated[bool, _also("slow-upload", "a result of 900 kB over 1 Mbit/s")] = False,
+    error_texts: Annotated[bool, _also("error-texts", "long and unprintable error texts")] = False,
 ) -> int:
     """Test your gRPC programs against faults of three peers.
 
     It starts a cluster of its own, and takes about 3 minutes. docs/apps/conformance.md says what
     each program must do.
     """
+    from gaia_grpc.testing._conformance import _run
     from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
-    from gaia_grpc.testing._conformance._run import FAULTS, NO_ROUTE, SLOW_LINE, run_test
 
     use_none()
     use_transport(context, transport)
@@ -65,8 +64,14 @@ def conformance(
             for role, commands in roles.items()
             for number, command in enumerate(commands or (), 1)
         ]
-        faults = [*(only or FAULTS), *[SLOW_LINE] * slow_line, *[NO_ROUTE] * no_route]
-        run_test(programs, faults, _tell, balanced=balanced)
+        optional = {
+            _run.SLOW_LINE: slow_line,
+            _run.NO_ROUTE: no_route,
+            _run.SLOW_UPLOAD: slow_upload,
+            _run.AWKWARD_ERRORS: error_texts,
+        }
+        faults = [*(only or _run.FAULTS), *(fault for fault, chosen in optional.items() if chosen)]
+        _run.run_test(programs, faults, _tell, balanced=balanced)
         if json_output:
             print_plain_json({"programs": [_described(each) for each in programs]})
         else:

@@ -14,7 +14,14 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import peer_environment
 from gaia_grpc.testing._conformance._programs import RULES
-from gaia_grpc.testing._conformance._run import FAULTS, NO_ROUTE, OPTIONAL_FAULTS, SLOW_LINE
+from gaia_grpc.testing._conformance._run import (
+    AWKWARD_ERRORS,
+    FAULTS,
+    NO_ROUTE,
+    OPTIONAL_FAULTS,
+    SLOW_LINE,
+    SLOW_UPLOAD,
+)
 from gaia_grpc.testing.process import PORT_SHARES
 from tests.e2e.support import report
 from tests.e2e.test_other_clients import EXAMPLES, ROOT, need
@@ -24,8 +31,9 @@ LANGUAGES = ("node", "go", "python")
 ROLES = ("worker", "subscriber", "sender")
 TIMEOUT_S = 900
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
-CHOSEN_FAULTS = [*(FAULTS if IS_LONG else ["lose-responses", "freeze-follower"]), NO_ROUTE]
+USUAL_FAULTS = FAULTS if IS_LONG else ["lose-responses", "freeze-follower"]
 """A peer's fault takes 20 s. These make a program retry its calls and leave a silent peer."""
+CHOSEN_FAULTS = [*USUAL_FAULTS, NO_ROUTE, AWKWARD_ERRORS]
 NO_DEADLINES_OR_KEEPALIVE = {
     ", timeout=deadline_s": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
@@ -39,6 +47,7 @@ SPOILT = [
     ("session", "worker", {"register_again=True": "", "stopping.set()  #": "pass  #"}),
     ("renewal", "worker", {"list(running)": "[]"}),
     ("result", "worker", {'call("FailTask"': 'print("FailTask"'}),
+    ("errors", "worker", {"repr(error)[:1000]": '"failed"'}),
     ("stop", "worker", {'call("DeregisterSession"': 'print("DeregisterSession"'}),
 ]
 """The rule, and the changes by which an example in Python breaks it."""
@@ -48,7 +57,7 @@ import asyncio, os
 from gaia_grpc.client import Client, Worker
 
 async def sleep(job):
-    await asyncio.sleep(int(job.payload) / 1000)
+    await asyncio.sleep(float(job.payload) / 1000)
     return b"slept " + job.payload
 
 async def main():
@@ -69,6 +78,13 @@ def spoil(folder, role, changes):
         [file] = [each for each in files if old in each.read_text()]
         file.write_text(file.read_text().replace(old, new))
     return shlex.join([sys.executable, str(folder / f"{role}.py")])
+
+
+def sdk_workers(folder):
+    """Yields the command of a worker for each transport."""
+    for transport in TRANSPORTS:
+        (program := folder / f"{transport}.py").write_text(SDK_WORKER.format(transport=transport))
+        yield shlex.join([sys.executable, str(program)])
 
 
 def run_conformance(arguments, transport, faults=CHOSEN_FAULTS):
@@ -114,7 +130,7 @@ def test_the_examples_pass_and_spoilt_ones_fail(tmp_path):
         broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
         assert broken == expected, done.stderr
         assert ('broke the rule "failover": in freeze-' in done.stderr) == has_spoilt
-        assert list(programs[0]["pauseSeconds"]) == CHOSEN_FAULTS
+        assert list(programs[0]["pauseSeconds"]) == [*USUAL_FAULTS, NO_ROUTE]
 
 
 @pytest.mark.timeout(2 * TIMEOUT_S)
@@ -125,13 +141,11 @@ def test_the_examples_and_the_sdk_need_only_a_balancer_and_a_slow_line(tmp_path)
         subprocess.run([EXAMPLES / "run", language, "build"], check=True)
         for role in ROLES:
             expected[role, f"examples/run {language} {role}"] = []
-    for transport in TRANSPORTS:
-        (program := tmp_path / f"{transport}.py").write_text(SDK_WORKER.format(transport=transport))
-        expected["worker", shlex.join([sys.executable, str(program)])] = []
+    expected |= {("worker", command): [] for command in sdk_workers(tmp_path)}
     if IS_LONG:
         expected["worker", spoil(tmp_path / "impatient", *IMPATIENT[1:])] = ["patience"]
     named = [f"--{role}={command}" for role, command in expected]
-    faults = [*(FAULTS if IS_LONG else ["cut-follower"]), SLOW_LINE]
+    faults = [*(FAULTS if IS_LONG else ["cut-follower"]), SLOW_LINE, AWKWARD_ERRORS]
     done = run_conformance([*named, "--balanced"], TRANSPORTS[0], faults)
     assert done.stdout, done.stderr
     programs = json.loads(done.stdout)["programs"]
@@ -140,6 +154,23 @@ def test_the_examples_and_the_sdk_need_only_a_balancer_and_a_slow_line(tmp_path)
     broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
     assert broken == expected, done.stderr[-5000:]
     assert programs[0]["pauseSeconds"][SLOW_LINE] > 20  # 3 MB at 1 Mbit/s
+
+
+@pytest.mark.long
+@pytest.mark.timeout(2 * TIMEOUT_S)
+def test_the_examples_and_the_sdk_upload_a_large_result_on_a_slow_line(tmp_path):
+    need("node", "npm", "go", "protoc", "protoc-gen-go", "protoc-gen-go-grpc")
+    expected = {spoil(tmp_path / "impatient", *IMPATIENT[1:]): ["patience"]}
+    for language in LANGUAGES:
+        subprocess.run([EXAMPLES / "run", language, "build"], check=True)
+        expected[f"examples/run {language} worker"] = []
+    expected |= {command: [] for command in sdk_workers(tmp_path)}
+    done = run_conformance([f"--worker={each}" for each in expected], TRANSPORTS[0], [SLOW_UPLOAD])
+    assert done.stdout, done.stderr
+    programs = json.loads(done.stdout)["programs"]
+    report(f"pauses {[each['pauseSeconds'] for each in programs]} s")
+    assert {each["command"]: list(each["brokenRules"]) for each in programs} == expected
+    assert programs[1]["pauseSeconds"][SLOW_UPLOAD] > 6  # 900 kB at 1 Mbit/s
 
 
 @pytest.mark.long

@@ -82,3 +82,8 @@ class Lines:
         """Limits what each program receives."""
         for name in self._names:
             self._network.limit_to(name, map(_port, self._node_ids), bytes_per_s)
+
+    def slow_down_uploads(self, bytes_per_s: float) -> None:
+        """Limits what each program sends."""
+        for name in self._names:
+            self._network.limit(name, map(_port, self._node_ids), bytes_per_s)

@@ -24,6 +24,7 @@ RULES = {
     "result": "End each task by CompleteTask or FailTask, and repeat that until it is answered.",
     "stop": "After SIGTERM, finish or release the running tasks, and call DeregisterSession.",
     "patience": "After DEADLINE_EXCEEDED, repeat the call with a longer deadline.",
+    "errors": "Call FailTask whatever the error's text is, in valid UTF-8. Include the payload.",
     "cursor": "Resume with the last through_sequence as after_sequence.",
     "sequence": "Repeat a batch with the same source, epoch and sequence until it is answered.",
 }

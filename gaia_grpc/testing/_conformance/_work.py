@@ -27,6 +27,16 @@ LONG, BAD = b"16000", b"no number"
 """Payloads of a task that outlasts its claim, and of one that must fail."""
 LARGE = BAD.ljust(1_000_000, b"!")
 LARGE_TASKS = 3
+PADDED = b"1".rjust(900_000, b"0")
+"""The payload of a task whose result is as large."""
+ERROR_TEXTS = (
+    b"proxy: <html>\r\n<head><title>502 Bad Gateway</title></head>\r\n",
+    b"colours: \x1b[31merror\x1b[0m no such file",
+    b"controls: \x00\x07\x08\x7f\xc2\x85\xe2\x80\xa8",
+    b"latin1: caf\xe9 \xff",
+    b"long: " + "x\N{COLLISION SYMBOL}".encode() * 20_000,
+)
+"""Payloads that are no numbers. The first word of each must arrive in the task's error."""
 STUBS = (
     alert_pb2_grpc.AlertServiceStub,
     cluster_pb2_grpc.ClusterServiceStub,
@@ -34,6 +44,10 @@ STUBS = (
     session_pb2_grpc.SessionServiceStub,
     task_pb2_grpc.TaskServiceStub,
 )
+
+
+def _about(task: task_pb2.Task) -> str:
+    return f"the task with the payload {task.payload[:20].decode(errors='replace')!r}"
 
 
 class Work:
@@ -158,8 +172,8 @@ class Work:
             kinds = [event.kind for event in task.history]
             expired = kinds.count(task_pb2.TASK_EVENT_KIND_CLAIM_EXPIRED)
             state = task_pb2.TaskState.Name(task.state).removeprefix("TASK_STATE_").lower()
-            about = f"the task with the payload {task.payload[:20].decode()!r}"
-            if task.payload in (BAD, LARGE):
+            about = _about(task)
+            if task.payload in (BAD, LARGE, *ERROR_TEXTS):
                 if state != "failed" or expired > 1:
                     worker.breaks("result", f"{about} was not ended by FailTask")
             elif state != "completed" and task.payload == LONG and expired:
@@ -168,6 +182,13 @@ class Work:
                 worker.breaks("result", f"{about} has no result; it is {state}")
             elif task.result != b"slept " + task.payload:
                 worker.breaks("result", f"{about} has the result {task.result[:60]!r}")
+
+    def check_error(self, worker: Program, task_id: str) -> None:
+        task = self.task(task_id)
+        if task.state != task_pb2.TASK_STATE_FAILED:
+            worker.breaks("errors", f"{_about(task)} was not ended by FailTask")
+        elif task.payload.partition(b":")[0].decode() not in task.last_error:
+            worker.breaks("errors", f"{_about(task)} has the error {task.last_error[:60]!r}")
 
     def check_alerts(self, subscriber: Program) -> None:
         printed = [int(line[0]) for line in subscriber.lines()]
