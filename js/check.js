@@ -12,8 +12,10 @@ import vm from "node:vm";
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 const ROOT = dirname(HERE);
-const NOT_SOURCE = /^(\..*|__pycache__|node_modules|build|dist|htmlcov)$/;
+const NOT_SOURCE = /^(\..*|__pycache__|node_modules|build|dist|gen|htmlcov)$/;
 const VENDORED_OR_BUILT = /^gaia_grpc\/web\/(static\/vendor\/|sdk\/|static\/\w+\.bundle\.js$)/;
+/** Their types need generated code. The build of js/node and its tests check them. */
+const NODE_PACKAGE = /^(js\/node|examples\/node-package)\//;
 /** Biome checks the JSON and CSS of these folders too. */
 const WHOLE_FOLDERS = ["js"];
 
@@ -118,7 +120,9 @@ if (process.argv.includes("--format")) {
   if (linted.length > 0) biome(["lint"], linted);
   const sdk = checked.filter((path) => path.startsWith("js/src/"));
   const pages = checked.filter((path) => path.startsWith("gaia_grpc/"));
-  const others = checked.filter((path) => !sdk.includes(path) && !pages.includes(path));
+  const others = checked.filter(
+    (path) => !sdk.includes(path) && !pages.includes(path) && !NODE_PACKAGE.test(path),
+  );
   checkTypes("tsconfig.json", sdk);
   // The script tag declares the globals that a page may use.
   checkTypes("tsconfig.pages.json", [...pages, "js/src/tag.ts"]);

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the tools of package.json into js/node_modules, and Node.js first if it is missing.
+# Installs the tools of js/ and js/node/, and Node.js first if it is missing.
 # Does nothing if they are up to date. Exits with 3 if there is no way to get Node.js.
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -21,11 +21,13 @@ if ! has_node; then
   exit 3
 fi
 
-stamp="node_modules/.installed-$(cksum <package-lock.json | tr -d ' ')"
-if [ ! -e "$stamp" ]; then
-  echo "installing the JavaScript tools into js/node_modules (once) ..."
-  npm ci --ignore-scripts --loglevel=error
-  touch "$stamp"
-fi
+for folder in js js/node; do
+  stamp="../$folder/node_modules/.installed-$(cksum <"../$folder/package-lock.json" | tr -d ' ')"
+  if [ ! -e "$stamp" ]; then
+    echo "installing the JavaScript tools into $folder/node_modules (once) ..."
+    (cd "../$folder" && npm ci --ignore-scripts --loglevel=error)
+    touch "$stamp"
+  fi
+done
 # The check of types reads these packages too.
 ../examples/run node build

@@ -1,0 +1,52 @@
+import { fromJson, toJson } from "@bufbuild/protobuf";
+import type { Cluster } from "./cluster.js";
+import {
+  type AlertEventJson,
+  AlertEventSchema,
+  type AlertFilterJson,
+  AlertFilterSchema,
+  type AlertJson,
+  AlertService,
+} from "./gen/gaia/alert/v1/alert_pb.js";
+
+export interface AlertOptions extends AlertFilterJson {
+  /** The `cursor` of the last event that was handled. By default the events start now. */
+  after?: string | undefined;
+  /** Ends the iteration, which then throws the signal's reason. */
+  signal?: AbortSignal;
+}
+
+/** The `AlertEvent` of the contracts in its JSON form, where 64-bit integers are strings. */
+export interface AlertEvent extends Required<AlertEventJson> {
+  alert: Required<AlertJson>;
+  /** Store it, and pass it as `after` to continue after a restart. */
+  cursor: string;
+}
+
+function parseCursor(cursor: string): { sequence: bigint; clusterId: string } {
+  const [, sequence, clusterId] = /^(\d+)@(.*)$/.exec(cursor) ?? [];
+  if (sequence && clusterId) return { sequence: BigInt(sequence), clusterId };
+  throw new TypeError(`after must be the cursor of an event, but is ${JSON.stringify(cursor)}`);
+}
+
+export async function* followAlerts(
+  cluster: Cluster,
+  { after, signal, ...selection }: AlertOptions,
+): AsyncIterableIterator<AlertEvent> {
+  // The round trip drops the options that are undefined.
+  const filter = fromJson(AlertFilterSchema, JSON.parse(JSON.stringify(selection)));
+  let position = after ? parseCursor(after) : undefined;
+  const makeRequest = () => ({
+    filter,
+    progressIntervalMs: 1000,
+    clusterId: position?.clusterId,
+    start: position && { case: "afterSequence" as const, value: position.sequence },
+  });
+  const messages = cluster.follow(AlertService.method.subscribeAlerts, makeRequest, signal);
+  for await (const { event, throughSequence, clusterId } of messages) {
+    position = { sequence: throughSequence, clusterId };
+    if (!event) continue;
+    const json = toJson(AlertEventSchema, event, { alwaysEmitImplicit: true }) as AlertEventJson;
+    yield { ...json, cursor: `${throughSequence}@${clusterId}` } as AlertEvent;
+  }
+}

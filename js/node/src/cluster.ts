@@ -1,0 +1,177 @@
+// Calls and streams that outlast the loss of a peer, by the rules of docs/apps/other-languages.md.
+
+import {
+  create,
+  type DescMessage,
+  type DescMethodServerStreaming,
+  type DescMethodUnary,
+  type MessageInitShape,
+  type MessageShape,
+  toBinary,
+} from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
+import type { Connection } from "./connection.js";
+import { GaiaError } from "./errors.js";
+import { Peers } from "./peers.js";
+import type { Settings } from "./settings.js";
+import { onAbort, pause } from "./waiting.js";
+
+const SILENCE_MS = 3000;
+const MAX_SILENCE_MS = 120_000;
+/** Ends a call that hangs on a connection which other calls keep busy. */
+const MAX_CALL_MS = 600_000;
+const RETRY_PAUSE_MS = 200;
+const MAX_RETRY_PAUSE_MS = 1000;
+const FIRST_WARNING_MS = 2000;
+const WARNING_INTERVAL_MS = 30_000;
+const NO_RESPONSE = [
+  Code.Unavailable,
+  Code.DeadlineExceeded,
+  Code.Canceled,
+  Code.Internal,
+  Code.Unknown,
+];
+const FINAL_IN_GRPC = /Method not found!|larger than|metadata (size|has)/;
+
+export interface CallOptions {
+  signal?: AbortSignal | undefined;
+  /** The time for which the peer may hold the request on purpose. */
+  waitMs?: number;
+  /** Is asked after each failure that is no rejection. By default the call is retried for ever. */
+  givesUp?: (failures: number) => boolean;
+}
+
+/** The failures of one call, or of a stream since its last message. */
+class Failures {
+  readonly startMs = performance.now();
+  count = 0;
+  silenceMs = SILENCE_MS;
+}
+
+function toGaiaError(error: ConnectError): GaiaError {
+  const code = Code[error.code].replace(/\B[A-Z]/g, "_$&").toUpperCase();
+  return new GaiaError(error.rawMessage, code, error.metadata.get("gaia-reason") ?? "");
+}
+
+export class Cluster {
+  readonly #peers: Peers;
+  readonly #log: Settings["log"];
+  /** With this header, a peer that is cut off rejects calls at once. */
+  readonly #headers: Record<string, string> = { "gaia-require-leader": "true" };
+  #warnedMs = -Infinity;
+
+  constructor(settings: Settings) {
+    this.#peers = new Peers(settings);
+    this.#log = settings.log;
+    if (settings.credentials) this.#headers.authorization = `Bearer ${settings.credentials.token}`;
+  }
+
+  /** Repeats a call until a peer responds. Throws a rejection as a `GaiaError`. */
+  async call<I extends DescMessage, O extends DescMessage>(
+    method: DescMethodUnary<I, O>,
+    request: MessageInitShape<I>,
+    options: CallOptions = {},
+  ): Promise<MessageShape<O>> {
+    const bytes = toBinary(method.input, create(method.input, request)).length;
+    const failures = new Failures();
+    for (;;) {
+      const call = new AbortController();
+      const cleanUps = [onAbort(options.signal, () => call.abort())];
+      let used: Connection | undefined;
+      let failure: unknown;
+      try {
+        const { connection, release } = await this.#peers.acquire(bytes, options.signal);
+        used = connection;
+        cleanUps.push(release, used.watch(failures.silenceMs + (options.waitMs ?? 0), call));
+        const { transport } = used;
+        return (await transport.unary(method, call.signal, MAX_CALL_MS, this.#headers, request))
+          .message;
+      } catch (error) {
+        failure = call.signal.aborted ? call.signal : error;
+      } finally {
+        for (const cleanUp of cleanUps) cleanUp();
+      }
+      await this.#recover(failure, used, failures, options);
+    }
+  }
+
+  /** Yields a stream's messages. If it breaks, ends or is silent, opens it with a new request. */
+  async *follow<I extends DescMessage, O extends DescMessage>(
+    method: DescMethodServerStreaming<I, O>,
+    makeRequest: () => MessageInitShape<I>,
+    signal: AbortSignal | undefined,
+  ): AsyncGenerator<MessageShape<O>, never> {
+    let failures = new Failures();
+    for (;;) {
+      const request = create(method.input, makeRequest());
+      const input = (async function* () {
+        yield request;
+      })();
+      const call = new AbortController();
+      const cleanUps = [onAbort(signal, () => call.abort()), () => call.abort()];
+      let unwatch = () => {};
+      let used: Connection | undefined;
+      let failure: unknown = new Error("the peer ended the stream");
+      try {
+        const { connection, release } = await this.#peers.acquire(0, signal);
+        used = connection;
+        cleanUps.push(release);
+        unwatch = used.watch(failures.silenceMs, call);
+        const stream = await used.transport.stream(method, call.signal, 0, this.#headers, input);
+        for await (const message of stream.message) {
+          unwatch(); // the time that the consumer takes is no silence
+          yield message;
+          signal?.throwIfAborted();
+          failures = new Failures();
+          unwatch = used.watch(failures.silenceMs, call);
+        }
+      } catch (error) {
+        failure = call.signal.aborted ? call.signal : error;
+      } finally {
+        for (const cleanUp of [unwatch, ...cleanUps]) cleanUp();
+      }
+      await this.#recover(failure, used, failures, { signal });
+    }
+  }
+
+  /** Throws a rejection. After any other failure, prepares the next try. A signal means silence. */
+  async #recover(
+    failure: unknown,
+    used: Connection | undefined,
+    failures: Failures,
+    { signal, givesUp }: CallOptions,
+  ): Promise<void> {
+    signal?.throwIfAborted();
+    const isSilent = failure instanceof AbortSignal;
+    const error = ConnectError.from(isSilent ? "no response" : failure, Code.Unavailable);
+    const retryAfterMs = Number(error.metadata.get("gaia-retry-after-ms") ?? Number.NaN);
+    const isBusy = error.code === Code.ResourceExhausted && retryAfterMs >= 0;
+    // A proxy's status, such as the 404 of a missing route, is never a rejection.
+    const isFromPeer = error.metadata.has("gaia-reason") || FINAL_IN_GRPC.test(error.rawMessage);
+    if (isFromPeer && !isBusy && !NO_RESPONSE.includes(error.code)) throw toGaiaError(error);
+
+    failures.count += 1;
+    if (isSilent) failures.silenceMs = Math.min(2 * failures.silenceMs, MAX_SILENCE_MS);
+    if (used && !isBusy) this.#peers.leave(used);
+    const cause = used ? `${used.address}: ${error.rawMessage}` : error.rawMessage;
+    if (givesUp?.(failures.count)) {
+      if (isBusy) throw toGaiaError(error);
+      const message = `no peer completed the call: ${cause}`;
+      throw new GaiaError(message, "UNAVAILABLE", toGaiaError(error).reason);
+    }
+    this.#warn(cause, failures);
+    // The first retry goes to another peer, so it need not wait.
+    const backOffMs = Math.min((failures.count - 1) * RETRY_PAUSE_MS, MAX_RETRY_PAUSE_MS);
+    await pause(retryAfterMs >= 0 ? retryAfterMs : backOffMs, signal);
+    signal?.throwIfAborted();
+  }
+
+  /** An ordinary failover is not worth a warning. */
+  #warn(cause: string, failures: Failures): void {
+    const nowMs = performance.now();
+    if (failures.count < 3 || nowMs - failures.startMs < FIRST_WARNING_MS) return;
+    if (nowMs - this.#warnedMs < WARNING_INTERVAL_MS) return;
+    this.#warnedMs = nowMs;
+    this.#log(`retrying: ${cause}`);
+  }
+}

@@ -1,0 +1,101 @@
+// A worker's session: its heartbeats renew the claims, and tell which of them have ended.
+
+import { randomUUID } from "node:crypto";
+import { hostname } from "node:os";
+import { Cluster } from "./cluster.js";
+import { GaiaError } from "./errors.js";
+import { SessionService } from "./gen/gaia/session/v1/session_pb.js";
+import type { Settings } from "./settings.js";
+import { pause } from "./waiting.js";
+
+/** While tasks run, this bounds the time until a handler learns of a cancellation. */
+const BUSY_INTERVAL_MS = 2000;
+const DEREGISTER_MS = 8000;
+const rpc = SessionService.method;
+
+export interface Claim {
+  readonly isInHandler: boolean;
+  /** Is called once the claim has ended. */
+  lose(): void;
+  /** Renews the claim by a call of its own, which also finds out whether it has ended. */
+  extend(): Promise<void>;
+}
+
+export class Session {
+  /** The claims to renew, by their tokens. */
+  readonly claims = new Map<bigint, Claim>();
+  id = "";
+  /** The number of accepted heartbeats. */
+  heartbeats = 0;
+  /** It has a connection of its own, so that no heartbeat waits behind a large result. */
+  readonly #cluster: Cluster;
+  readonly #log: Settings["log"];
+  readonly #capacity: number;
+  #intervalMs = 0;
+
+  constructor(settings: Settings, capacity: number) {
+    this.#cluster = new Cluster(settings);
+    this.#log = settings.log;
+    this.#capacity = capacity;
+  }
+
+  get busyIntervalMs(): number {
+    return Math.min(this.#intervalMs, BUSY_INTERVAL_MS);
+  }
+
+  async register(signal: AbortSignal): Promise<void> {
+    const request = {
+      name: `node-${hostname().slice(0, 64)}-${randomUUID()}`,
+      maxConcurrentTasks: this.#capacity,
+      requestId: randomUUID(),
+    };
+    const response = await this.#cluster.call(rpc.registerSession, request, { signal });
+    this.id = response.session?.sessionId ?? "";
+    this.#intervalMs = Number(response.heartbeatIntervalMs);
+  }
+
+  /** Sends heartbeats until the signal is aborted. Throws if the cluster rejects the worker. */
+  async keepAlive(signal: AbortSignal): Promise<void> {
+    let lastMs = performance.now();
+    while (!signal.aborted) {
+      await pause(this.busyIntervalMs, signal);
+      const canWait = performance.now() - lastMs + this.busyIntervalMs <= this.#intervalMs;
+      if (this.claims.size === 0 && canWait) continue;
+      lastMs = performance.now();
+      await this.#sendHeartbeat(signal).catch((error) => this.#recover(error, signal));
+    }
+  }
+
+  /** Returns the remaining tasks to the queue, without a counted attempt. */
+  async deregister(): Promise<void> {
+    const request = { sessionId: this.id, requestId: randomUUID() };
+    const signal = AbortSignal.timeout(DEREGISTER_MS);
+    await this.#cluster.call(rpc.deregisterSession, request, { signal }).catch((error) => {
+      this.#log(`session ${this.id} was not deregistered, and will expire: ${error.message}`);
+    });
+  }
+
+  async #sendHeartbeat(signal: AbortSignal): Promise<void> {
+    const claimTokens = [...this.claims.keys()];
+    const request = { sessionId: this.id, claimTokens, registerAgain: true };
+    const response = await this.#cluster.call(rpc.heartbeat, request, { signal });
+    this.heartbeats += 1;
+    for (const token of response.endedClaimTokens) this.claims.get(token)?.lose();
+    // Peers up to 0.8.0 name no ended claims. Their count shows that one is missing.
+    const running = claimTokens.flatMap((token) => this.claims.get(token) ?? []);
+    const inHandlers = running.filter((claim) => claim.isInHandler);
+    if (inHandlers.length <= (response.session?.claimedTasks ?? 0)) return;
+    for (const claim of inHandlers) void claim.extend();
+  }
+
+  async #recover(error: unknown, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    if (!(error instanceof GaiaError)) throw error;
+    if (error.code === "RESOURCE_EXHAUSTED") return this.#log(`heartbeat: ${error.message}`);
+    if (error.code !== "NOT_FOUND") throw error;
+    // A long outage or a restore from a backup has removed the session.
+    this.#log(`session ${this.id} was removed; registering a new one`);
+    for (const claim of this.claims.values()) claim.lose();
+    await this.register(signal).catch((refusal) => this.#recover(refusal, signal));
+  }
+}

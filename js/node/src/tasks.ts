@@ -1,0 +1,140 @@
+// What a caller does with tasks. The role `caller` may make all of these calls.
+
+import { randomUUID } from "node:crypto";
+import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import type { CallOptions, Cluster } from "./cluster.js";
+import { MAX_DELAY_MS, TaskError } from "./errors.js";
+import { TaskService, TaskState } from "./gen/gaia/task/v1/task_pb.js";
+import { cleanText, MAX_ERROR_CHARACTERS } from "./texts.js";
+import { checkNumber, decode, encode, withSortedKeys } from "./values.js";
+
+const RETRY_FOR_MS = 30_000;
+const rpc = TaskService.method;
+
+interface Abortable {
+  /** Ends the call, which then throws the signal's reason. It does not cancel the task. */
+  signal?: AbortSignal;
+}
+
+export interface EnqueueOptions extends Abortable {
+  /** The same key, type and data give the same task, for as long as it is retained. */
+  idempotencyKey?: string;
+  /** Higher goes first; -1,000 to 1,000. */
+  priority?: number;
+  /** Retries before the task fails. By default the policy of its type decides. */
+  maxRetries?: number;
+  /** The wait before the task may start. */
+  delayMs?: number;
+  /** The time from now after which an unfinished task fails. */
+  deadlineMs?: number;
+  /** Tasks with different keys, such as classrooms, take turns. */
+  fairKey?: string;
+  /** The account whose budget pays. */
+  account?: string;
+}
+
+/** The handle of a task. */
+export interface Task<Result = unknown> {
+  readonly id: string;
+  /** Waits for the task's end. Returns its JSON result, or throws a `TaskError`. */
+  result(options?: Abortable): Promise<Result>;
+  /** Yields what the handler writes, until the task ends. `restarted` voids all earlier text. */
+  output(options?: Abortable): AsyncIterableIterator<{ text: string; restarted: boolean }>;
+  /** Cancels an unfinished task, and aborts the signal of its handler. */
+  cancel(reason?: string, options?: Abortable): Promise<void>;
+  /** Sends the value of a signal to a flow. The first value for each name stays. */
+  send(name: string, value: unknown, options?: Abortable): Promise<void>;
+}
+
+function limited(signal: AbortSignal | undefined): CallOptions {
+  const endMs = performance.now() + RETRY_FOR_MS;
+  return { signal, givesUp: () => performance.now() > endMs };
+}
+
+function toDuration(name: string, ms: number | undefined) {
+  if (ms === undefined) return undefined;
+  checkNumber(name, ms, 0, MAX_DELAY_MS);
+  return durationFromMs(Math.ceil(ms));
+}
+
+export async function enqueue<Result>(
+  cluster: Cluster,
+  taskType: string,
+  data: unknown,
+  options: EnqueueOptions,
+): Promise<Task<Result>> {
+  const { idempotencyKey, priority, maxRetries, fairKey, account, signal } = options;
+  const payload = encode(data);
+  // A key compares the bytes of `payload`, and must not depend on the order of an object's keys.
+  const compared = idempotencyKey && payload !== data ? withSortedKeys(payload) : payload;
+  const request = {
+    taskType,
+    payload: compared,
+    orderedPayload: Buffer.compare(compared, payload) === 0 ? undefined : payload,
+    idempotencyKey,
+    priority,
+    maxRetries,
+    delay: toDuration("delayMs", options.delayMs),
+    deadline: toDuration("deadlineMs", options.deadlineMs),
+    fairKey,
+    account,
+    requestId: randomUUID(),
+  };
+  const { task } = await cluster.call(rpc.enqueueTask, request, limited(signal));
+  return taskOf(cluster, task?.taskId ?? "");
+}
+
+/** Yields the messages of `WatchOutput`, up to the one that has the finished task. */
+async function* watch(cluster: Cluster, taskId: string, signal: AbortSignal | undefined) {
+  const request = { taskId, intervalMs: 1000, claimToken: 0n, offset: 0n };
+  for await (const message of cluster.follow(rpc.watchOutput, () => ({ ...request }), signal)) {
+    request.claimToken = message.claimToken;
+    request.offset = message.offset + BigInt(message.data.length);
+    yield message;
+    if (message.last) return;
+  }
+}
+
+async function waitForResult(cluster: Cluster, id: string, signal: AbortSignal | undefined) {
+  for await (const { task, last } of watch(cluster, id, signal)) {
+    if (!last || !task) continue;
+    if (task.state !== TaskState.COMPLETED) {
+      const state = task.state === TaskState.CANCELLED ? "cancelled" : "failed";
+      const end = state === "failed" ? "failed" : "was cancelled";
+      const cause = task.lastError && `: ${task.lastError}`;
+      throw new TaskError(`task ${id} ${end}${cause}`, id, state, task.lastErrorType);
+    }
+    try {
+      return decode(task.result);
+    } catch (cause) {
+      throw new TypeError(`the result of task ${id} is not JSON`, { cause });
+    }
+  }
+  throw new Error(`the peer sent no outcome of task ${id}`);
+}
+
+async function* readOutput(cluster: Cluster, id: string, signal: AbortSignal | undefined) {
+  let decoder = new TextDecoder();
+  for await (const { data, restarted, last } of watch(cluster, id, signal)) {
+    if (restarted) decoder = new TextDecoder();
+    const text = decoder.decode(data, { stream: !last });
+    if (text || restarted) yield { text, restarted };
+  }
+}
+
+export function taskOf<Result>(cluster: Cluster, taskId: string): Task<Result> {
+  return {
+    id: taskId,
+    result: (options) => waitForResult(cluster, taskId, options?.signal) as Promise<Result>,
+    output: (options) => readOutput(cluster, taskId, options?.signal),
+    async cancel(text = "", options = {}) {
+      const reason = cleanText(text, MAX_ERROR_CHARACTERS);
+      const request = { taskId, reason, requestId: randomUUID() };
+      await cluster.call(rpc.cancelTask, request, limited(options.signal));
+    },
+    async send(name, value, options = {}) {
+      const request = { taskId, signal: name, value: encode(value) };
+      await cluster.call(rpc.sendSignal, request, limited(options.signal));
+    },
+  };
+}

@@ -1,0 +1,59 @@
+// Error texts in a form that every peer accepts. Peers up to 0.8.0 reject control characters.
+
+import { inspect, stripVTControlCharacters } from "node:util";
+import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import { Fail, Retry } from "./errors.js";
+
+export const MAX_ERROR_CHARACTERS = 4096;
+const MAX_TRACEBACK_CHARACTERS = 8192;
+const MAX_TYPE_CHARACTERS = 128;
+const MAX_MESSAGE_IN_TRACEBACK = 1000;
+const MAX_CAUSES = 5;
+
+export function cleanText(text: string, most: number): string {
+  const cut = text.length > most ? `${text.slice(0, most - 1)}…` : text;
+  return stripVTControlCharacters(cut)
+    .replace(/\r\n?/g, "\n")
+    .replace(/(?![\t\n])[\p{Cc}\p{Cs}]/gu, "?");
+}
+
+/** Returns the stacks of an error and its causes. Other properties may hold credentials. */
+function tracebackOf(error: unknown): string {
+  const stacks = [];
+  for (let each = error; each instanceof Error && stacks.length < MAX_CAUSES; each = each.cause) {
+    const short = cleanText(String(each.message), MAX_MESSAGE_IN_TRACEBACK);
+    stacks.push(String(each.stack).replace(each.message, () => short));
+  }
+  return stacks.join("\nCaused by: ");
+}
+
+function describe(error: unknown): { type: string; text: string; traceback: string } {
+  try {
+    if (!(error instanceof Error)) {
+      const text = typeof error === "string" ? error : inspect(error, { depth: 0 });
+      return { type: "Error", text, traceback: "" };
+    }
+    const isPlanned = error instanceof Fail || error instanceof Retry;
+    // As in Python, `Fail` and `Retry` only say how to go on, and their cause gives the type.
+    const origin = isPlanned && error.cause instanceof Error ? error.cause : error;
+    const type = String(origin.name === "Error" ? origin.constructor.name : origin.name);
+    const text =
+      (isPlanned && error.message) || (origin.message ? `${type}: ${origin.message}` : type);
+    return { type, text: String(text), traceback: tracebackOf(error) };
+  } catch {
+    return { type: "Error", text: "the handler threw an unreadable value", traceback: "" };
+  }
+}
+
+/** Returns the fields of a `FailTaskRequest` for whatever was thrown. */
+export function failureOf(error: unknown) {
+  const { type, text, traceback } = describe(error);
+  const afterMs = error instanceof Retry ? error.afterMs : undefined;
+  return {
+    error: cleanText(text, MAX_ERROR_CHARACTERS),
+    errorType: cleanText(type, MAX_TYPE_CHARACTERS).replace(/\s/g, " "),
+    traceback: cleanText(traceback, MAX_TRACEBACK_CHARACTERS),
+    permanent: error instanceof Fail,
+    retryDelay: afterMs === undefined ? undefined : durationFromMs(Math.ceil(afterMs)),
+  };
+}

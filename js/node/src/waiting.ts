@@ -1,0 +1,29 @@
+// Waits that an AbortSignal ends. `AbortSignal.any` is avoided: it leaks memory in Node 20.
+
+import { setTimeout } from "node:timers/promises";
+
+/** Waits for the time, or until the signal is aborted. Never rejects. */
+export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+  return setTimeout(ms, undefined, { signal }).catch(() => {});
+}
+
+/** Calls the listener once the signal is aborted. Returns a function that removes the listener. */
+export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
+  if (signal?.aborted) listener();
+  signal?.addEventListener("abort", listener);
+  return () => signal?.removeEventListener("abort", listener);
+}
+
+/** Settles like the promise, or rejects with the signal's reason if that comes first. */
+export function orAbort<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const remove = onAbort(signal, () => reject(signal?.reason));
+    promise.then(resolve, reject).finally(remove);
+  });
+}
+
+/** Waits until the promise is fulfilled, but no longer than the time. */
+export async function atMost(ms: number, promise: Promise<unknown>): Promise<void> {
+  const ended = new AbortController();
+  await Promise.race([promise, pause(ms, ended.signal)]).finally(() => ended.abort());
+}

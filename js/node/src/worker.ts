@@ -1,0 +1,174 @@
+// Claims tasks for the handlers, and stops cleanly.
+
+import { randomUUID } from "node:crypto";
+import { durationFromMs } from "@bufbuild/protobuf/wkt";
+import { Attempt, type Handler, type Host } from "./attempt.js";
+import { Cluster } from "./cluster.js";
+import { GaiaError } from "./errors.js";
+import { type Task, TaskService } from "./gen/gaia/task/v1/task_pb.js";
+import { Session } from "./session.js";
+import type { Settings } from "./settings.js";
+import { checkNumber } from "./values.js";
+import { atMost, onAbort, pause } from "./waiting.js";
+
+const CLAIM_WAIT_MS = 2000;
+const REJECTION_PAUSE_MS = 1000;
+/** The time that an aborted handler gets to clean up. */
+const CLEAN_UP_MS = 2000;
+const EXIT_AFTER_MS = 2000;
+const MAX_TIMER_MS = 2 ** 31 - 1;
+const MAX_RESULTS_WITHOUT_ROOM = 100;
+const FATAL_CODES = ["INVALID_ARGUMENT", "PERMISSION_DENIED", "UNAUTHENTICATED", "UNIMPLEMENTED"];
+const STOP_SIGNALS = ["SIGTERM", "SIGINT"];
+
+export interface ServeOptions {
+  /** The most handlers that run at once, 1 to 1,000. The default is 1. */
+  concurrency?: number;
+  /** Stops the worker. Without it, SIGTERM and SIGINT do. */
+  signal?: AbortSignal;
+  /** The time that running handlers get to finish after a stop. The default is 25,000. */
+  graceMs?: number;
+}
+
+class Worker implements Host {
+  readonly cluster: Cluster;
+  readonly session: Session;
+  readonly log: Settings["log"];
+  /** Each attempt, with the promise of its end. */
+  readonly running = new Map<Attempt, Promise<void>>();
+  readonly #handlers: Map<string, Handler>;
+  readonly #concurrency: number;
+  readonly #stopping = new AbortController();
+  #wake = () => {};
+  #fatal: unknown;
+
+  constructor(settings: Settings, handlers: Map<string, Handler>, concurrency: number) {
+    this.cluster = new Cluster(settings);
+    this.session = new Session(settings, concurrency);
+    this.log = settings.log;
+    this.#handlers = handlers;
+    this.#concurrency = concurrency;
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    this.#wake();
+  }
+
+  onSlotFreed(): void {
+    this.#wake();
+  }
+
+  async run(graceMs: number): Promise<void> {
+    try {
+      await this.session.register(this.#stopping.signal);
+    } catch (error) {
+      if (this.#stopping.signal.aborted) return;
+      throw error;
+    }
+    const stopped = new AbortController();
+    const heartbeats = this.session.keepAlive(stopped.signal).catch((error) => this.#crash(error));
+    await this.#claimUntilStopped().catch((error) => this.#crash(error));
+    if (!this.#fatal) await atMost(graceMs, Promise.all(this.running.values()));
+    for (const attempt of this.running.keys()) attempt.abort("the worker has stopped");
+    await atMost(CLEAN_UP_MS, Promise.all(this.running.values()));
+    stopped.abort();
+    await heartbeats;
+    await this.session.deregister();
+    if (this.#fatal) throw this.#fatal;
+  }
+
+  #crash(error: unknown): void {
+    this.#fatal ??= error;
+    this.stop();
+  }
+
+  #freeSlots(): number {
+    const waiting = [...this.running.keys()].filter((attempt) => attempt.waitsForRoom).length;
+    return this.#concurrency - this.running.size + Math.min(waiting, MAX_RESULTS_WITHOUT_ROOM);
+  }
+
+  async #claimUntilStopped(): Promise<void> {
+    while (!this.#stopping.signal.aborted) {
+      const free = this.#freeSlots();
+      if (free > 0) {
+        for (const task of await this.#claim(free)) this.#start(task);
+      } else {
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
+      }
+    }
+  }
+
+  /** A stop ends the call. The session's end then returns what it may have claimed. */
+  async #claim(maxTasks: number): Promise<Task[]> {
+    const { signal } = this.#stopping;
+    const request = {
+      sessionId: this.session.id,
+      taskTypes: [...this.#handlers.keys()],
+      maxTasks,
+      wait: durationFromMs(CLAIM_WAIT_MS),
+      failOverBudget: true,
+      requestId: randomUUID(),
+    };
+    try {
+      const options = { signal, waitMs: CLAIM_WAIT_MS };
+      return (await this.cluster.call(TaskService.method.claimTasks, request, options)).tasks;
+    } catch (error) {
+      if (signal.aborted) return [];
+      if (!(error instanceof GaiaError) || FATAL_CODES.includes(error.code)) throw error;
+      await pause(REJECTION_PAUSE_MS, signal); // the next heartbeat restores the session
+      return [];
+    }
+  }
+
+  #start(task: Task): void {
+    const attempt = new Attempt(this, task);
+    const ended = attempt.run(this.#handlers.get(task.taskType) as Handler).finally(() => {
+      this.running.delete(attempt);
+      this.#wake();
+    });
+    this.running.set(attempt, ended);
+  }
+}
+
+/** Stops the worker at the first signal. A second one ends the process, as by default. */
+async function runUntilProcessSignal(worker: Worker, graceMs: number): Promise<void> {
+  let isSignalled = false;
+  const removeListeners = () => {
+    for (const name of STOP_SIGNALS) process.off(name, onSignal);
+  };
+  const onSignal = () => {
+    isSignalled = true;
+    removeListeners();
+    worker.stop();
+  };
+  for (const name of STOP_SIGNALS) process.on(name, onSignal);
+  await worker.run(graceMs).finally(removeListeners);
+  if (!isSignalled) return;
+  setTimeout(() => {
+    if (worker.running.size === 0) return;
+    worker.log("ending the process, because a handler ignores job.signal");
+    process.exit(1);
+  }, EXIT_AFTER_MS).unref();
+}
+
+export async function serve(
+  settings: Settings,
+  handlers: Record<string, Handler>,
+  { concurrency = 1, signal, graceMs = 25_000 }: ServeOptions,
+): Promise<void> {
+  const entries = Object.entries(handlers);
+  // A claim without types would take the tasks of all other workers.
+  if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {
+    throw new TypeError("serve needs an object with a function for each task type");
+  }
+  checkNumber("concurrency", concurrency, 1, 1000);
+  checkNumber("graceMs", graceMs, 0, Infinity);
+  const worker = new Worker(settings, new Map(entries), Math.floor(concurrency));
+  const limitMs = Math.min(graceMs, MAX_TIMER_MS);
+  if (!signal) return runUntilProcessSignal(worker, limitMs);
+  const removeListener = onAbort(signal, () => worker.stop());
+  await worker.run(limitMs).finally(removeListener);
+}
