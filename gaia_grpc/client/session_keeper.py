@@ -24,6 +24,7 @@ NAME_PAUSE_S = 1.0
 FIRST_PAUSE_S = 0.25
 LONGEST_PAUSE_S = 5.0
 BLOCKED_S = 2.0
+PROMPT_S = 2.0
 RETRY_SHARE = 0.1
 """The pause after a failed heartbeat, as a share of the usual one."""
 SESSION_LOST = ("SESSION_FAILED", "STALE_INCARNATION", "NOT_FOUND")
@@ -181,11 +182,25 @@ class SessionKeeper:
             self._heartbeat_failed = True
             return
         self._heartbeat_failed = False
+        for attempt in self._attempts():
+            attempt.note_heartbeat()
         self.has_surplus = answer.session.claimed_tasks > min(known, len(self._attempts()))
         # The cluster must count at least the claims that were held before and after the call.
         held = [attempt for attempt in held if attempt.in_handler]
         if answer.session.claimed_tasks < len(held):
             await asyncio.gather(*(attempt.claim.verify() for attempt in held))
+
+    async def heartbeat_passes(self) -> bool:
+        """Sends an extra heartbeat, and returns whether the cluster has accepted it promptly."""
+        if (session := self.session) is None:
+            return False
+        try:
+            await self._sessions.heartbeat(
+                session.session_id, incarnation=session.incarnation, timeout=PROMPT_S
+            )
+        except GaiaError:
+            return False
+        return True
 
     def is_current(self, session: session_pb2.Session) -> bool:
         """Returns whether `session` is the latest and, as far as the worker knows, alive."""

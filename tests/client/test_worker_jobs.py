@@ -227,7 +227,8 @@ async def test_a_dead_letter_is_told_with_its_traceback(
 
     async with worker:
         await queue.until(lambda: bool(queue.lines("failed")))
-    [record] = [one for one in caplog.records if one.levelno == logging.WARNING]
+    [record] = [one for one in caplog.records if one.levelno >= logging.WARNING]
+    assert (record.levelname, record.task_id, record.task_type) == ("ERROR", "t1", "grade")
     assert "task t1 (grade) is a dead letter after 4 attempts" in record.message
     assert record.exc_info is not None
 

@@ -162,7 +162,7 @@ def worker(
     session = Session(cluster, name, concurrency, specialty, limit, usage, grace_time)
     note = "" if chosen is None else choices.budget_note(chosen, price, session.estimate)
     if target:
-        run_async(run_module(session, target))
+        run_module(session, target)
     else:
         run_async(run_grader(session, chosen, trust=trust, budget_note=note))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import inspect
 import os
 import re
@@ -19,9 +20,12 @@ from google.protobuf.duration_pb2 import Duration
 
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.output import print_note, printable
+from gaia_grpc.cli.workers.outside_loop import call_before_loop, call_beside_loop
 from gaia_grpc.client import Client, Usage, Worker
+from gaia_grpc.client._handlers._executor import DefaultExecutor
 from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.client.worker import GRACE_S
+from gaia_grpc.common.event_loop import new_event_loop
 from gaia_grpc.common.logs import configure_logs
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.grading.handlers import EMBEDDED, GRADE, REGRADE, EmbeddedHandler, ModelHandler
@@ -73,22 +77,36 @@ def _with_traceback(module: str) -> Iterator[None]:
         raise RuntimeError(f"{module} failed to start") from error
 
 
-async def run_module(session: Session, module: str) -> None:
+def run_module(session: Session, module: str) -> None:
     """Runs the handlers that the module's `setup` adds, or the tasks of `module:app`."""
-    with _with_traceback(module):
-        setup = _find_setup(module)
+    with asyncio.Runner(loop_factory=new_event_loop) as runner:
+        with _with_traceback(module):
+            setup = call_before_loop(runner, lambda: _find_setup(module), f"the import of {module}")
+        runner.run(_serve_module(session, module, setup), context=contextvars.copy_context())
+
+
+async def _serve_module(session: Session, module: str, setup: Callable[..., object]) -> None:
+    workers: list[Worker] = []
+
+    def watch_call(ended: asyncio.Future[None]) -> None:
+        for worker in workers:
+            worker._watch_call(ended)
+
+    def set_up(client: Client) -> object:
+        workers[:] = [worker := session.worker(client)]
+        wants_client = "client" in inspect.signature(setup).parameters
+        return setup(worker, client=client) if wants_client else setup(worker)
 
     async def hire(client: Client) -> list[Worker]:
-        worker = session.worker(client)
-        wants_client = "client" in inspect.signature(setup).parameters
         with _with_traceback(module):
-            outcome = setup(worker, client=client) if wants_client else setup(worker)
+            outcome = call_beside_loop(lambda: set_up(client), f"the setup of {module}")
             if inspect.isawaitable(outcome):
                 await outcome
         configure_logs("info", "console", force=False)
-        print(f"{worker.name} runs {module}", flush=True)
-        return [worker]
+        print(f"{workers[0].name} runs {module}", flush=True)
+        return workers
 
+    asyncio.get_running_loop().set_default_executor(DefaultExecutor(watch_call))
     await _serve(session.cluster, hire)
 
 

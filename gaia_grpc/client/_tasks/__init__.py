@@ -5,6 +5,7 @@ _schedules.py      schedules
 _headers.py        the headers of a task, with the OpenTelemetry context
 _output_reader.py  reads the output of a task
 _output_writer.py  batches and sends what a handler writes
+_refusals.py       tells a proxy's refusal of a worker's call from an outage
 _step_effects.py   collects the output and cost of a durable step
 _usage.py          `Usage`: tokens and money of calls to a model
 """

@@ -7,9 +7,9 @@ import sys
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, ParamSpec, TypeVar, overload
 
+from gaia_grpc.client._handlers._threads import in_thread
 from gaia_grpc.client._typed._run import current_run, misuse
 from gaia_grpc.client._typed._step_values import StepCodec
-from gaia_grpc.client.attempts import in_thread
 from gaia_grpc.client.jobs import Fail, current
 
 T = TypeVar("T")

@@ -3,6 +3,7 @@
 import asyncio
 
 from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_PENDING
+from greenlet import getcurrent
 
 from gaia_grpc import errors
 from gaia_grpc.client import Retry
@@ -55,6 +56,30 @@ async def stuck_thread(user):
         has(worker.counters, abandoned=1)
         await until(lambda: not worker.counters.abandoned)
     await user.stored(task, state=TASK_STATE_FAILED, last_error_type="TimeoutError", result=b"")
+
+
+@client_drill
+async def hooks_and_threads(user):
+    """A hook's error costs one attempt, and all attempts run in one thread."""
+    threads, events = set(), []
+
+    def hook(job):
+        threads.add(getcurrent())
+        yield
+        if job.attempt == 1:
+            raise Retry("the commit failed", after=0)
+
+    def lifespan():
+        events.append("start")
+        yield
+        events.append("stop")
+
+    worker = worker_of(user, lambda job: str(job.attempt).encode())
+    worker.around_attempt(hook)
+    worker.lifespan(lifespan)
+    async with worker:
+        same(await user.client.tasks.run(user.name), b"2")
+    same((len(threads), events), (1, ["start", "stop"]))
 
 
 @client_drill

@@ -1,0 +1,11 @@
+"""Where a worker's handlers run, and what surrounds them.
+
+_threads.py       the threads of plain handlers and steps
+_executor.py      such threads for `asyncio.to_thread`
+_django.py        treats Django's database connections as a request does
+_requests.py      gives an async handler the thread that Django gives a request
+_hooks.py         the hooks around each attempt
+_lifespan.py      the hooks around the worker's life
+_exits.py         keeps `sys.exit` in a handler from ending the worker
+_dead_letters.py  tells the log and Sentry of a dead letter
+"""

@@ -1,0 +1,46 @@
+"""Turns `SystemExit` into an error. From any task, asyncio would let it end the event loop."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Coroutine, Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from gaia_grpc.client.jobs import current
+
+
+def exit_error(leaving: SystemExit) -> RuntimeError:
+    return RuntimeError(f"the handler called for an exit: {leaving!r}")
+
+
+async def _without_exit(coroutine: Coroutine[Any, Any, Any]) -> Any:
+    try:
+        return await coroutine
+    except SystemExit as leaving:
+        raise exit_error(leaving) from leaving
+
+
+@contextmanager
+def guarding_subtasks() -> Iterator[None]:
+    """Covers the tasks that handlers create on the running loop. An earlier factory still works."""
+    loop = asyncio.get_running_loop()
+    previous: Any = loop.get_task_factory()
+
+    def create_task(loop: asyncio.AbstractEventLoop, coroutine: Any, **options: Any) -> Any:
+        is_guarded = current.get(None) is not None and asyncio.iscoroutine(coroutine)
+        outer = _without_exit(coroutine) if is_guarded else coroutine
+        if previous is None:
+            task = asyncio.Task(outer, loop=loop, **options)
+        else:
+            task = previous(loop, outer, **options)
+        if is_guarded:  # after a cancellation before its start, Python would warn of no `await`
+            task.add_done_callback(lambda _: coroutine.close())
+        return task
+
+    loop.set_task_factory(create_task)
+    try:
+        yield
+    finally:
+        if loop.get_task_factory() is create_task:
+            loop.set_task_factory(previous)

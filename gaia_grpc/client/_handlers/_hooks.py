@@ -1,0 +1,81 @@
+"""Hooks: context managers, or generator functions that yield once."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
+from typing import Any, TypeVar
+
+from gaia_grpc.errors import ConfigError
+
+AnyHook = TypeVar("AnyHook", bound=Callable[..., Any])
+
+
+class Hook:
+    def __init__(self, function: Callable[..., Any], *parameters: str) -> None:
+        """Raises `ConfigError` unless the function is a hook with these parameters."""
+        self.name = getattr(function, "__qualname__", repr(function))
+        if not callable(function) or inspect.iscoroutinefunction(function):
+            raise ConfigError(f"the hook {self.name} must be a function that yields once")
+        try:
+            inspect.signature(function, follow_wrapped=False).bind(*parameters)
+        except ValueError:  # some built-in functions have no signature
+            pass
+        except TypeError:
+            wanted = f"one argument, the {parameters[0]}" if parameters else "no argument"
+            raise ConfigError(f"the hook {self.name} must take {wanted}") from None
+        is_async_class = hasattr(function, "__aenter__") and not hasattr(function, "__enter__")
+        self.is_async = is_async_class or inspect.isasyncgenfunction(inspect.unwrap(function))
+        self._function = function
+
+    def manager(self, *arguments: object) -> Any:
+        """Calls the function, and returns a context manager, which is async if the hook is."""
+        made = self._function(*arguments)
+        if inspect.isgenerator(made):
+            return contextmanager(lambda: made)()
+        if inspect.isasyncgen(made) and self.is_async:
+            return asynccontextmanager(lambda: made)()
+        if not hasattr(made, "__aenter__" if self.is_async else "__enter__"):
+            raise TypeError(
+                f"the hook {self.name} returned {type(made).__name__}: it must yield once, or "
+                "return a context manager. For an async one, use `async with` and `yield`"
+            )
+        return made
+
+
+# A hook may replace the handler's exception, but not suppress it: the task would be completed
+# without a result, even a flow that only waits.
+
+
+def call_within(
+    hooks: Sequence[Hook], job: object, function: Callable[[Any], Any], argument: object
+) -> Any:
+    """Calls the function within the hooks, all of which are plain."""
+    if not hooks:
+        return function(argument)
+    with ExitStack() as stack:
+        stack.enter_context(hooks[0].manager(job))
+        try:
+            return call_within(hooks[1:], job, function, argument)
+        except BaseException as error:
+            stack.__exit__(type(error), error, error.__traceback__)
+            raise
+
+
+async def await_within(
+    hooks: Sequence[Hook], job: object, call: Callable[[], Awaitable[Any]]
+) -> Any:
+    """Awaits the call within the hooks, all of which run on the loop."""
+    if not hooks:
+        return await call()
+    async with AsyncExitStack() as stack:
+        if hooks[0].is_async:
+            await stack.enter_async_context(hooks[0].manager(job))
+        else:
+            stack.enter_context(hooks[0].manager(job))
+        try:
+            return await await_within(hooks[1:], job, call)
+        except BaseException as error:
+            await stack.__aexit__(type(error), error, error.__traceback__)
+            raise

@@ -1,0 +1,171 @@
+"""`gaia worker` with modules that use Sentry, an HTTP client, threads or their own event loop."""
+
+import asyncio
+import json
+
+import pytest
+
+from gaia_grpc.client import JSON
+from gaia_grpc.errors import TaskFailedError
+from tests.compat.hosts.recipes import save_recipe
+from tests.support.patience import PATIENCE_S
+from tests.support.worker_process import worker_process
+
+SENTRY = """
+import json, logging, os, sentry_sdk
+from sentry_sdk.integrations.logging import LoggingIntegration
+from gaia_grpc.app import App
+from gaia_grpc.client import Fail
+
+class InMemory(sentry_sdk.Transport):
+    def capture_envelope(self, envelope):
+        if event := envelope.get_event():
+            events.append(event)
+
+events, app = [], App()
+sentry_sdk.init(
+    dsn="http://key@127.0.0.1:9/1",
+    transport=InMemory,
+    integrations=[LoggingIntegration(event_level=logging.ERROR)] if os.environ["LOGS"] else [],
+    auto_enabling_integrations=False,  # they would import each installed framework
+)
+
+@app.task("broken")
+def broken(is_planned: bool) -> None:
+    raise Fail("unreadable") if is_planned else KeyError("answer")
+
+@app.lifespan
+def print_events():
+    yield
+    print("events", json.dumps(events, default=str))
+"""
+
+HANGING = """
+import asyncio, sys, threading
+from gaia_grpc.client._handlers._executor import MAX_CALLS
+
+async def hang():
+    started = threading.Event()
+    call = asyncio.create_task(asyncio.to_thread(lambda: started.set() or threading.Event().wait()))
+    while not started.is_set():
+        await asyncio.sleep(0.001)
+    call.cancel()
+
+def setup(worker):
+    @worker.task
+    async def fill(job):
+        for _ in range(MAX_CALLS):
+            await hang()
+        while worker.counters.abandoned < MAX_CALLS:
+            await asyncio.sleep(0.01)
+        return await asyncio.to_thread(bytes, 1)
+
+    @worker.task
+    async def leave(job):
+        await asyncio.gather(asyncio.to_thread(sys.exit, 2))
+"""
+
+START_UP = """
+import asyncio, contextvars, signal
+value, first = contextvars.ContextVar("value"), contextvars.ContextVar("first")
+loop = asyncio.get_event_loop()
+{statement}
+first.set(b"import ")
+
+def setup(worker):
+    @worker.task("{name}")
+    async def check(job):
+        assert loop is asyncio.get_running_loop()
+        return first.get() + value.get()
+
+    {statement}
+    signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    value.set(b"setup")
+"""
+
+
+async def stop(worker):
+    worker.process.terminate()
+    assert await worker.finish() == 0, worker.text
+
+
+@pytest.mark.parametrize("logs", ["", "as events"])
+async def test_sentry_gets_one_event_for_each_dead_letter(cluster1, tmp_path, logs):
+    pytest.importorskip("sentry_sdk")
+    (tmp_path / "tasks.py").write_text(SENTRY)
+    async with (
+        worker_process(cluster1, "tasks:app", cwd=tmp_path, LOGS=logs) as worker,
+        cluster1.client() as client,
+    ):
+        expected = {}
+        for error_type, attempts in (("KeyError", 2), ("Fail", 1)):
+            task = await client.tasks.enqueue(
+                "broken", error_type == "Fail", codec=JSON, max_retries=1
+            )
+            with pytest.raises(TaskFailedError) as failure:
+                await client.tasks.result(task, timeout=PATIENCE_S)
+            assert failure.value.retry_count == attempts
+            expected[task.task.task_id] = error_type
+        await stop(worker)
+    assert "will be tried again" in worker.text
+    events = json.loads(worker.text.split("\nevents ")[1].splitlines()[0])
+    assert sorted(event["tags"]["task_id"] for event in events) == sorted(expected)
+    for event in events:
+        [exception] = event["exception"]["values"]
+        assert (event["level"], event["tags"]["task_type"]) == ("error", "broken")
+        assert exception["type"] == expected[event["tags"]["task_id"]]
+        assert exception["stacktrace"]["frames"][-1]["function"] == "broken"
+
+
+async def test_the_recipe_for_an_http_client_uses_one_connection(cluster1, tmp_path):
+    pytest.importorskip("httpx")
+    connections = []
+
+    async def serve(reader, writer):
+        connections.append(writer)
+        while line := await reader.readline():
+            if line == b"\r\n":
+                writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi")
+        writer.close()
+
+    save_recipe("A shared HTTP client", tmp_path)
+    async with (
+        await asyncio.start_server(serve, "127.0.0.1", 0) as server,
+        worker_process(cluster1, "recipe:app", cwd=tmp_path, NO_PROXY="*", no_proxy="*") as worker,
+        cluster1.client() as client,
+    ):
+        url = f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}/"
+        for _ in range(3):
+            assert await client.tasks.run("fetch", url, codec=JSON, timeout=PATIENCE_S) == "hi"
+        await stop(worker)
+    assert len(connections) == 1
+
+
+async def test_hanging_threads_and_exits_leave_the_worker_usable(cluster1, tmp_path):
+    (tmp_path / "tasks.py").write_text(HANGING)
+    async with (
+        worker_process(cluster1, "tasks", cwd=tmp_path) as worker,
+        cluster1.client() as client,
+    ):
+        with pytest.raises(TaskFailedError, match="called for an exit"):
+            await client.tasks.run("leave", max_retries=0, timeout=PATIENCE_S)
+        assert await client.tasks.run("fill", timeout=PATIENCE_S) == b"\0"
+        await stop(worker)
+    assert "abandons a call in a thread" in worker.text
+
+
+@pytest.mark.parametrize(
+    ("name", "statement", "notes"),
+    [("own", "asyncio.run(asyncio.sleep(0))", 0), ("running", "asyncio.get_running_loop()", 2)],
+)
+async def test_a_module_may_run_its_own_loop_or_need_the_workers(
+    cluster1, tmp_path, name, statement, notes
+):
+    (tmp_path / "tasks.py").write_text(START_UP.format(name=name, statement=statement))
+    async with (
+        worker_process(cluster1, "tasks", cwd=tmp_path) as worker,
+        cluster1.client() as client,
+    ):
+        assert await client.tasks.run(name, timeout=PATIENCE_S) == b"import setup"
+        await stop(worker)
+    assert worker.text.count("needs a running event loop") == notes
