@@ -29,7 +29,7 @@ class ListScore(NamedTuple):
     """Shares that describe a list; NaN where there is no case."""
 
     listed: float
-    """Of all students at work."""
+    """Share of the working students who are listed."""
     right: float
     """Listings that were followed by struggle."""
     found: float

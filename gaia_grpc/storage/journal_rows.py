@@ -14,7 +14,7 @@ from gaia_grpc.storage.rows import entry_crc, hard_state_crc
 
 _TABLE_LEAF = 0x0D
 _COLUMNS = 6
-"""Of both `entries` and `hard_state`."""
+"""Number of columns, in both `entries` and `hard_state`."""
 _INTEGER_BYTES = {1: 1, 2: 2, 3: 3, 4: 4, 5: 6, 6: 8}
 _CONSTANTS = {0: None, 8: 0, 9: 1}
 _FIRST_BLOB = 12

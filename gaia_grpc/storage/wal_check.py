@@ -50,7 +50,7 @@ _MARK_MAGIC = b"GAIAMARK"
 
 @dataclass(frozen=True, slots=True)
 class JournalScan:
-    """What a journal says about the frames that SQLite would drop."""
+    """Findings about the frames of a journal that SQLite would drop."""
 
     size_bytes: int
     has_lost_commits: bool = False

@@ -32,7 +32,7 @@ STAY_MS: Final = 10_000
 
 
 class Verdict(NamedTuple):
-    """What a student's answers say together."""
+    """The judgement of all recent answers of a student."""
 
     severity: int
     """MEDIUM or HIGH if the student is failing, else IDLE."""
