@@ -63,7 +63,8 @@ def _cluster_of(item: pytest.Item) -> Cluster | None:
     if (start_default := item.stash.get(_START_DEFAULT, None)) is not None:
         return start_default()
     module = item.getparent(pytest.Module) if "gaia_module_cluster" in fixtures else None
-    return None if module is None else _first_running(module.stash.get(_STARTED, []))
+    started = [] if module is None else module.stash.get(_STARTED, [])
+    return _first_running(started)
 
 
 def _first_running(values: Iterable[object]) -> Cluster | None:
