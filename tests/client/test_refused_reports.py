@@ -7,7 +7,9 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, step
-from gaia_grpc.client import Release, Worker, attempts, held_claim, session_keeper
+from gaia_grpc.client import Release, Worker, attempts, current_job, held_claim, session_keeper
+from gaia_grpc.client.rpc_errors import PROXY_ERROR
+from gaia_grpc.errors import OutcomeUnknownError
 from tests.client.fake_peer import refuse
 from tests.client.worker_queue import Queue
 from tests.support.patience import PATIENCE_S
@@ -83,6 +85,31 @@ async def test_the_attempt_fails_with_the_cause(worker, queue, caplog, short_cal
     assert "Forbidden" in failure.error
     assert not failure.permanent
     assert f"a proxy refuses the {part} of task t1" in caplog.text
+
+
+@pytest.mark.parametrize("part", ["output", "children"])
+async def test_output_and_children_fail_the_attempt_too(peers, connect, queue, monkeypatch, part):
+    async def refused(*_, **__):
+        raise OutcomeUnknownError("Forbidden", reason=PROXY_ERROR)
+
+    monkeypatch.setattr(held_claim, "RETRY_S", 0)
+    client, app = await connect(peers[0]), App()
+    monkeypatch.setattr(client.tasks, "write", refused)
+    monkeypatch.setattr(client, "call", refused)  # it enqueues the children
+    child = app.remote("child", int, int)
+
+    @app.flow("grade")
+    async def grade(_: None) -> None:
+        if part == "output":
+            current_job().write("text")
+        else:
+            await child.map("children", [1])
+
+    queue.payloads["t1"] = b"null"
+    await app.register(worker := Worker(client, name="w", grace=0))
+    async with worker:
+        await queue.until(lambda: queue.failures)
+    assert queue.failures[0].error.startswith(CAUSE.format(part))
 
 
 async def test_the_slot_is_freed_if_the_failure_is_refused_too(worker, queue, caplog, short_calls):

@@ -227,7 +227,7 @@ async def test_the_other_lifespans_end_after_an_error(peers, connect, caplog, is
             await worker.start()
         assert not queue.lines("registered")
     assert ended == [True]
-    assert ("a lifespan hook failed" in caplog.text) == (cause != "start")
+    assert "a lifespan hook failed" in caplog.text
 
 
 async def test_a_lifespan_that_hangs_does_not_keep_the_worker(worker, queue, caplog, monkeypatch):

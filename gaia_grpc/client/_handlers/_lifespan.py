@@ -54,9 +54,9 @@ class Lifespan:
                     begun.set_result(contextvars.copy_context())
                 await self._may_end.wait()
         except (Exception, SystemExit) as error:
-            if begun.done():
-                LOG.exception("a lifespan hook failed")
-            else:
+            # Also at the start: `gaia worker` would print only the text of an OSError.
+            LOG.exception("a lifespan hook failed")
+            if not begun.done():
                 begun.set_exception(error)
         finally:
             begun.cancel()
