@@ -31,6 +31,7 @@ from gaia_grpc.client.presets import (
 from gaia_grpc.client.process.loop_end import LoopEnd
 from gaia_grpc.client.publisher import MetricsPublisher
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
+from gaia_grpc.client.source import Source
 from gaia_grpc.client.spool import SPOOL_BYTES, Spool
 from gaia_grpc.client.streams import silence_after, watch
 from gaia_grpc.common.ids import check_plain_ids, check_school_id
@@ -116,13 +117,7 @@ class MetricsApi:
         check_plain_ids(source_id=source_id, timeline_id=timeline_id)
         self._buffers_made += 1
         number = self._buffers_made
-        if spool:
-            source = spool.source
-        elif source_id:  # a later buffer with this id must continue its sequence
-            source = self.publisher.source(source_id, source_epoch)
-        else:
-            own_id = f"{self._connection.client_id}:{number}"
-            source = self.publisher._new_source(own_id, source_epoch)
+        source = spool.source if spool else self._source(source_id, source_epoch, number)
         buffer = MetricsBuffer(
             self.publisher,
             source,
@@ -139,6 +134,11 @@ class MetricsApi:
         )
         self._buffers[number] = buffer
         return buffer
+
+    def _source(self, source_id: str | None, epoch: int | None, number: int) -> Source:
+        if source_id:  # the publisher keeps it, since a later buffer must continue its sequence
+            return self.publisher.source(source_id, epoch)
+        return self.publisher._new_source(f"{self._connection.client_id}:{number}", epoch)
 
     def typing(
         self,

@@ -30,26 +30,19 @@ from gaia_grpc.testing.process import PATIENCE_S
 
 MakeCluster = Callable[..., Cluster]
 
-_APPS = pytest.StashKey[Apps]()
-_STARTED = pytest.StashKey[list[Cluster]]()
-"""The clusters that were started for a test or a module."""
+_APPS = Apps()
+Caller.redirect = _APPS.redirect
+_STARTED_BY_TEST: list[Cluster] = []
+_STARTED_BY_MODULE: list[Cluster] = []
 _START_DEFAULT = pytest.StashKey[Callable[[], Cluster]]()
 
 
-def _apps(config: pytest.Config) -> Apps:
-    """A `conftest.py` that only imports some fixtures gets no `pytest_configure`."""
-    if _APPS not in config.stash:
-        config.add_cleanup(partial(setattr, Caller, "redirect", Caller.redirect))
-        apps = config.stash[_APPS] = Apps()
-        Caller.redirect = apps.redirect
-    return config.stash[_APPS]
-
-
-def _maker(stack: ExitStack, request: pytest.FixtureRequest) -> MakeCluster:
+def _maker(stack: ExitStack, started: list[Cluster]) -> MakeCluster:
     def make(peers: int = 3, **options: Any) -> Cluster:
         cluster = stack.enter_context(Cluster(peers, **options))
-        request.node.stash.setdefault(_STARTED, []).append(cluster)
-        _apps(request.config).close_outdated()
+        started.append(cluster)
+        stack.callback(started.remove, cluster)
+        _APPS.close_outdated()
         return cluster
 
     return make
@@ -58,13 +51,11 @@ def _maker(stack: ExitStack, request: pytest.FixtureRequest) -> MakeCluster:
 def _cluster_of(item: pytest.Item) -> Cluster | None:
     """Returns the first running cluster that the test has from a fixture, or has started."""
     fixtures: dict[str, object] = getattr(item, "funcargs", {})
-    if (cluster := _first_running([*fixtures.values(), *item.stash.get(_STARTED, [])])) is not None:
+    if (cluster := _first_running([*fixtures.values(), *_STARTED_BY_TEST])) is not None:
         return cluster
     if (start_default := item.stash.get(_START_DEFAULT, None)) is not None:
         return start_default()
-    module = item.getparent(pytest.Module) if "gaia_module_cluster" in fixtures else None
-    started = [] if module is None else module.stash.get(_STARTED, [])
-    return _first_running(started)
+    return _first_running(_STARTED_BY_MODULE) if "gaia_module_cluster" in fixtures else None
 
 
 def _first_running(values: Iterable[object]) -> Cluster | None:
@@ -72,17 +63,17 @@ def _first_running(values: Iterable[object]) -> Cluster | None:
 
 
 @pytest.fixture
-def gaia_cluster(request: pytest.FixtureRequest) -> Iterator[MakeCluster]:
+def gaia_cluster() -> Iterator[MakeCluster]:
     """Starts clusters that stop after the test: `gaia_cluster(3, settings={...})`."""
     with ExitStack() as stack:
-        yield _maker(stack, request)
+        yield _maker(stack, _STARTED_BY_TEST)
 
 
 @pytest.fixture(scope="module")
-def gaia_module_cluster(request: pytest.FixtureRequest) -> Iterator[MakeCluster]:
+def gaia_module_cluster() -> Iterator[MakeCluster]:
     """Starts clusters that stop after the module."""
     with ExitStack() as stack:
-        yield _maker(stack, request)
+        yield _maker(stack, _STARTED_BY_MODULE)
 
 
 @pytest.fixture(scope="module")
@@ -126,27 +117,27 @@ def gaia_worker(
     test's first cluster, or `cluster1`. The other options are those of `Worker`. After the test,
     the app's unfinished tasks are cancelled.
     """
-    apps, item = _apps(request.config), request.node
+    item = request.node
     item.stash[_START_DEFAULT] = partial(_shared_clusters, 1)
 
     def start(app: App, cluster: Cluster | None = None, **options: Any) -> Worker:
-        return apps.start_worker(app, cluster or _cluster_of(item) or _shared_clusters(1), options)
+        return _APPS.start_worker(app, cluster or _cluster_of(item) or _shared_clusters(1), options)
 
     yield start
-    apps.stop_workers()
+    _APPS.stop_workers()
 
 
 @pytest.fixture
 def no_leaks(request: pytest.FixtureRequest) -> None:
     """Fails the test if it leaves tasks, threads, processes or open files behind."""
-    test, apps = request.node.obj, _apps(request.config)
+    test = request.node.obj
     if inspect.iscoroutinefunction(test):
 
         @wraps(test)
         async def run_async(*arguments: Any, **fixtures: Any) -> None:
             async with NoLeaks():
                 await test(*arguments, **fixtures)
-                await asyncio.to_thread(apps.reset)
+                await asyncio.to_thread(_APPS.reset)
 
         request.node.obj = run_async
     else:
@@ -155,45 +146,39 @@ def no_leaks(request: pytest.FixtureRequest) -> None:
         def run(*arguments: Any, **fixtures: Any) -> None:
             with NoLeaks():
                 test(*arguments, **fixtures)
-                apps.reset()
+                _APPS.reset()
 
         request.node.obj = run
 
 
-def pytest_configure(config: pytest.Config) -> None:
-    """Lets the plugin choose where apps connect."""
-    _apps(config)
-
-
-def pytest_collection_finish(session: pytest.Session) -> None:
+def pytest_collection_finish() -> None:
     """The modules under test may have loaded a `.env` file."""
-    _apps(session.config).note_exported()
+    _APPS.note_exported()
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
     """Gives the apps the test's cluster, from its first fixture to its last."""
-    apps = _apps(item.config)
-    apps.close_outdated()
-    apps.find_cluster = partial(_cluster_of, item)
+    _APPS.close_outdated()
+    _APPS.find_cluster = partial(_cluster_of, item)
     try:
         return (yield)
     finally:
-        apps.find_cluster = lambda: None
-        apps.reset()
+        _APPS.find_cluster = lambda: None
+        _APPS.reset()
 
 
 @pytest.hookimpl(tryfirst=True)
-def pytest_runtest_call(item: pytest.Item) -> None:
+def pytest_runtest_call() -> None:
     """A fixture may have used an app before the test's cluster was ready."""
-    _apps(item.config).close_outdated()
+    _APPS.close_outdated()
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_teardown(item: pytest.Item) -> Generator[None, None, None]:
+def pytest_runtest_teardown() -> Generator[None, None, None]:
     """Stops the workers while their handlers still have the test's mocks and cluster."""
     try:
-        _apps(item.config).stop_workers()
+        _APPS.stop_workers()
     finally:
         yield
 
