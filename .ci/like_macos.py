@@ -45,6 +45,8 @@ def stat(path: Any, **options: Any) -> os.stat_result:
 for module, names in MISSING_NAMES.items():
     for name in names:
         vars(module).pop(name, None)
+        if name in getattr(module, "__all__", ()):  # trio reads each name in this list
+            module.__all__.remove(name)
 for functions in (os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks):
     functions.add(stat)
 os.stat = stat
