@@ -3,27 +3,35 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { call } from "./cluster.js";
 
-/** Your work goes here. @param {string} payload */
-async function handle(payload) {
+/**
+ * Your work goes here.
+ * @param {string} payload
+ * @param {AbortSignal} signal aborts if the task is cancelled, or its claim is lost
+ */
+async function handle(payload, signal) {
   if (!/^\d+$/.test(payload)) throw new Error(`no number of milliseconds: ${payload}`);
-  await sleep(Number(payload));
+  await sleep(Number(payload), null, { signal });
   return `slept ${payload}`;
 }
 
 /** @param {{taskId: string, claimToken: string, payload: Buffer}} task */
 async function run({ taskId, claimToken, payload }) {
   const claim = { sessionId, taskId, claimToken };
-  await handle(payload.toString())
+  const stop = new AbortController();
+  stops.set(claimToken, stop);
+  await handle(payload.toString(), stop.signal)
     .then((result) => call("CompleteTask", { ...claim, result: Buffer.from(result) }))
     .catch((error) => call("FailTask", { ...claim, error: String(error).slice(0, 1000) }))
     .catch((refusal) => console.error(refusal.message)); // STALE_CLAIM: it is no longer ours
   running.delete(claimToken);
+  stops.delete(claimToken);
 }
 
 async function keepAlive() {
   for (;;) {
     const claimTokens = [...running.keys()];
-    await call("Heartbeat", { sessionId, claimTokens, registerAgain: true });
+    const beat = await call("Heartbeat", { sessionId, claimTokens, registerAgain: true });
+    for (const token of beat.endedClaimTokens) stops.get(token)?.abort();
     await sleep(Number(heartbeatIntervalMs));
   }
 }
@@ -33,6 +41,7 @@ const registration = { name, maxConcurrentTasks: 4, requestId: randomUUID() };
 const { session, heartbeatIntervalMs } = await call("RegisterSession", registration);
 const { sessionId } = session;
 const running = new Map();
+const stops = new Map();
 let stopping = false;
 for (const signal of ["SIGTERM", "SIGINT"]) process.once(signal, () => (stopping = true));
 keepAlive().catch((refusal) => {

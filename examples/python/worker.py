@@ -13,21 +13,22 @@ from gaia.session.v1 import session_pb2 as sessions
 from gaia.task.v1 import task_pb2 as tasks
 
 
-def handle(payload: bytes) -> bytes:
-    """Your work goes here."""
-    time.sleep(float(payload) / 1000)
+def handle(payload: bytes, ended: threading.Event) -> bytes:
+    """Your work goes here. `ended` is set if the task is cancelled, or its claim is lost."""
+    ended.wait(float(payload) / 1000)
     return b"slept " + payload
 
 
 def run(task: tasks.Task) -> None:
     claim = {"session_id": me, "task_id": task.task_id, "claim_token": task.claim_token}
     try:
-        call("CompleteTask", tasks.CompleteTaskRequest(**claim, result=handle(task.payload)))
+        result = handle(task.payload, running[task.claim_token])
+        call("CompleteTask", tasks.CompleteTaskRequest(**claim, result=result))
     except Exception as error:
         # STALE_CLAIM refuses this too, and the pool drops that: the task is no longer ours.
         call("FailTask", tasks.FailTaskRequest(**claim, error=repr(error)[:1000]))
     finally:
-        running.remove(task.claim_token)
+        del running[task.claim_token]
 
 
 def keep_alive() -> None:
@@ -35,7 +36,9 @@ def keep_alive() -> None:
     try:
         while True:
             beat.claim_tokens[:] = list(running)
-            call("Heartbeat", beat)
+            for token in call("Heartbeat", beat).ended_claim_tokens:
+                if ended := running.get(token):
+                    ended.set()
             time.sleep(registered.heartbeat_interval_ms / 1000)
     finally:
         stopping.set()  # the session was removed
@@ -44,7 +47,8 @@ def keep_alive() -> None:
 name = f"python-{uuid4()}"
 new = sessions.RegisterSessionRequest(name=name, max_concurrent_tasks=4, request_id=name)
 registered = call("RegisterSession", new)
-me, running, stopping = registered.session.session_id, set[int](), threading.Event()
+me, stopping = registered.session.session_id, threading.Event()
+running: dict[int, threading.Event] = {}
 for number in (signal.SIGTERM, signal.SIGINT):  # the second one kills
     signal.signal(number, lambda got, _: (signal.signal(got, signal.SIG_DFL), stopping.set()))
 threading.Thread(target=keep_alive, daemon=True).start()
@@ -58,7 +62,7 @@ with ThreadPoolExecutor(4) as pool:
         try:
             # The cluster grants only as many tasks as the session has room for.
             for task in call("ClaimTasks", wanted).tasks:
-                running.add(task.claim_token)
+                running[task.claim_token] = threading.Event()
                 pool.submit(run, task)
         except grpc.RpcError as refusal:
             print(refusal.details(), flush=True)

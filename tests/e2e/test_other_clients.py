@@ -21,6 +21,7 @@ from google.protobuf import descriptor_pb2
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 
 ROOT = Path(__file__).resolve().parents[2]
 EXAMPLES = ROOT / "examples"
@@ -206,6 +207,29 @@ async def test_the_examples_in_node_use_a_secure_cluster(credentials: str) -> No
         worker.terminate()
         sender.stdin.close()
         assert (await worker.wait(), await sender.wait()) == (0, 0)
+
+
+@pytest.mark.parametrize("language", few(["node", "python", "go"], 1))
+async def test_an_example_stops_the_work_of_a_cancelled_task(language: str) -> None:
+    need("node", "npm", "go", "protoc", "protoc-gen-go", "protoc-gen-go-grpc")
+    run("./run", language, "build", folder=EXAMPLES)
+    with Cluster(1, settings={"session.heartbeat_interval": "200ms"}) as cluster:
+        variables = {"GAIA_CLUSTER": cluster.addresses[0], "VIRTUAL_ENV": sys.prefix}
+        worker = await asyncio.create_subprocess_exec(
+            EXAMPLES / "run", language, "worker", env=peer_environment(variables)
+        )
+        try:
+            async with Client.connect(cluster.addresses) as client, asyncio.timeout(4 * PATIENCE_S):
+                an_hour = (await client.tasks.enqueue("sleep", b"3600000")).task
+                # It claims in order, so it has begun the long task once this one is done.
+                await client.tasks.run("sleep", b"1")
+                await client.tasks.cancel(an_hour.task_id)
+                worker.terminate()  # it finishes its running tasks first
+                assert await worker.wait() == 0
+        finally:
+            if worker.returncode is None:
+                worker.kill()
+                await worker.wait()
 
 
 def test_buf_curl_uses_a_secure_cluster_as_gaia_access_prints(

@@ -18,21 +18,27 @@ import (
 
 var ctx, conn = context.Background(), cluster.Connect()
 var sessions, tasks = sessionv1.NewSessionServiceClient(conn), taskv1.NewTaskServiceClient(conn)
-var running sync.Map // of claim tokens
+var running sync.Map // claim token -> the function that stops its handler
 var handlers sync.WaitGroup
 
-// Your work goes here.
-func handle(payload string) (string, error) {
+// Your work goes here. The claim ends if the task is cancelled, or no longer ours.
+func handle(claim context.Context, payload string) (string, error) {
 	duration, err := time.ParseDuration(payload + "ms")
-	time.Sleep(duration)
-	return "slept " + payload, err
+	select {
+	case <-time.After(duration):
+		return "slept " + payload, err
+	case <-claim.Done():
+		return "", claim.Err()
+	}
 }
 
 func run(task *taskv1.Task) {
-	running.Store(task.ClaimToken, true)
+	claim, stop := context.WithCancel(ctx)
+	defer stop()
+	running.Store(task.ClaimToken, stop)
 	defer handlers.Done()
 	defer running.Delete(task.ClaimToken)
-	result, err := handle(string(task.Payload))
+	result, err := handle(claim, string(task.Payload))
 	if err == nil {
 		_, err = tasks.CompleteTask(ctx, &taskv1.CompleteTaskRequest{SessionId: task.ClaimedBy,
 			TaskId: task.TaskId, ClaimToken: task.ClaimToken, Result: []byte(result)})
@@ -51,8 +57,14 @@ func keepAlive(stopping context.Context, id string, interval time.Duration) {
 			beat.ClaimTokens = append(beat.ClaimTokens, token.(int64))
 			return true
 		})
-		if _, err := sessions.Heartbeat(ctx, beat); err != nil && stopping.Err() == nil {
+		response, err := sessions.Heartbeat(ctx, beat)
+		if err != nil && stopping.Err() == nil {
 			log.Fatal(err) // the session was removed
+		}
+		for _, token := range response.GetEndedClaimTokens() {
+			if stop, isRunning := running.Load(token); isRunning {
+				stop.(context.CancelFunc)()
+			}
 		}
 	}
 }

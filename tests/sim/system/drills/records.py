@@ -53,6 +53,9 @@ async def renewing_heartbeats(user):
     for _ in range(4):
         await asyncio.sleep((FAILED_AFTER_S + 1) / 4)
         await beat(session_id=alive.session_id, claim_tokens=[named.claim_token])
+    both = [named.claim_token, forgotten.claim_token]
+    response = await beat(session_id=alive.session_id, claim_tokens=both)
+    same(list(response.ended_claim_tokens), [forgotten.claim_token])
     await client.tasks.complete(named)
     await refused(errors.StaleClaimError, client.tasks.complete(forgotten))
     await refused(errors.FailedPreconditionError, beat(session_id=silent.session_id))
