@@ -418,7 +418,7 @@ class PutPrincipalRequest(_message.Message):
     student_id: _builtins.str
     """An app's only student, if set."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     all_classrooms: _builtins.bool
     """The app serves every classroom, also future ones. It still sends metrics only of students whom
     a roster names. From feature level 16.
@@ -509,7 +509,7 @@ class DeletePrincipalRequest(_message.Message):
     principal_id: _builtins.str
     """The principal."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -575,7 +575,7 @@ class IssueCredentialRequest(_message.Message):
     label: _builtins.str
     """Name for people, like the device that holds the token."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def lifetime(self) -> _duration_pb2.Duration:
         """Log time until it ends; absent is without end."""
@@ -650,7 +650,7 @@ class RevokeCredentialRequest(_message.Message):
     credential_id: _builtins.str
     """The credential."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -712,7 +712,7 @@ class SignInRequest(_message.Message):
     token_sha256: _builtins.bytes
     """SHA-256 of the token, 32 bytes. The caller makes the token, so a retry is safe."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes. With the nonce of a sign-in here,
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request. With the nonce of a sign-in here,
     its replay fails, since it brings another token.
     """
     def __init__(
@@ -773,7 +773,7 @@ class SignOutRequest(_message.Message):
     token_sha256: _builtins.bytes
     """SHA-256 of the token, 32 bytes."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -921,7 +921,7 @@ class InviteLmsRequest(_message.Message):
     secret_sha256: _builtins.bytes
     """SHA-256 of the secret, 32 bytes."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def lifetime(self) -> _duration_pb2.Duration:
         """Log time until the address ends; required."""
@@ -983,7 +983,7 @@ class RegisterLmsRequest(_message.Message):
     secret_sha256: _builtins.bytes
     """SHA-256 of the secret of its address, 32 bytes."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def registration(self) -> Global___LmsRegistration:
         """The registration; required."""
@@ -1109,7 +1109,7 @@ class DeleteLmsRequest(_message.Message):
     lms_id: _builtins.str
     """Name of the LMS; required."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -1245,7 +1245,7 @@ class InvitePeerRequest(_message.Message):
     end_all: _builtins.bool
     """Ends all earlier invitations."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def lifetime(self) -> _duration_pb2.Duration:
         """Log time until the invitation ends; required with a secret."""

@@ -31,7 +31,9 @@ class _SeverityEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Severity.Val
     SEVERITY_UNSPECIFIED: _Severity.ValueType  # 0
     """Not set; never returned."""
     SEVERITY_LOW: _Severity.ValueType  # 1
-    """Does not put the student on the teacher's list, and is never pushed."""
+    """Does not put the student on the teacher's list. Lists and streams contain such an alert, but
+    its events never have `pushed`, so they notify nobody.
+    """
     SEVERITY_MEDIUM: _Severity.ValueType  # 2
     """Worth a look."""
     SEVERITY_HIGH: _Severity.ValueType  # 3
@@ -45,7 +47,9 @@ class Severity(_Severity, metaclass=_SeverityEnumTypeWrapper):
 SEVERITY_UNSPECIFIED: Severity.ValueType  # 0
 """Not set; never returned."""
 SEVERITY_LOW: Severity.ValueType  # 1
-"""Does not put the student on the teacher's list, and is never pushed."""
+"""Does not put the student on the teacher's list. Lists and streams contain such an alert, but
+its events never have `pushed`, so they notify nobody.
+"""
 SEVERITY_MEDIUM: Severity.ValueType  # 2
 """Worth a look."""
 SEVERITY_HIGH: Severity.ValueType  # 3
@@ -284,7 +288,9 @@ class Alert(_message.Message):
     detected_at_ms: _builtins.int
     """Time of the metric that raised it: log time, or the timeline's, in milliseconds."""
     base_rate: _builtins.float
-    """Confidence for a student without any data."""
+    """The usual probability in this app: the confidence of a student of whom the model has no data.
+    Compare `confidence` with it.
+    """
     coverage: _builtins.float
     """Share of the model's inputs that had data, 0 to 1."""
     model_version: _builtins.str
@@ -306,7 +312,9 @@ class Alert(_message.Message):
     resolved_by: _builtins.str
     """Teacher who closed it; empty if the episode ended by itself."""
     resolution_note: _builtins.str
-    """That teacher's note, or the classroom to which the student went."""
+    """Note of the teacher in resolved_by. If the cluster has closed the alert, it may give the cause,
+    such as "the student is in 6a now".
+    """
     kind: Global___AlertKind.ValueType
     """Whether it is for teachers or operators; unset is about a student."""
     subject: _builtins.str
@@ -480,7 +488,9 @@ class SubscribeAlertsRequest(_message.Message):
     after_sequence: _builtins.int
     """Events after this sequence; 0 sends all retained events."""
     cluster_id: _builtins.str
-    """Cluster that after_sequence belongs to; another one is FAILED_PRECONDITION. May be empty."""
+    """The cluster_id that came with after_sequence; may be empty. If the cluster has another id, as
+    after a restore, the call fails with FAILED_PRECONDITION (CLUSTER_MISMATCH).
+    """
     progress_interval_ms: _builtins.int
     """Time without an event before a progress message, in milliseconds, 100 to 60,000; 0 is 5,000.
     A peer without a quorum sends none, and soon ends the stream with UNAVAILABLE.
@@ -622,7 +632,7 @@ class AcknowledgeAlertRequest(_message.Message):
     teacher_id: _builtins.str
     """The teacher."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -686,7 +696,7 @@ class SnoozeAlertRequest(_message.Message):
     teacher_id: _builtins.str
     """The teacher."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     answers_until_ms: _builtins.int
     """A request for help after this time of the alert's timeline stays open; 0 answers all. Ignored
     below feature level 29.
@@ -760,9 +770,9 @@ class ResolveAlertRequest(_message.Message):
     teacher_id: _builtins.str
     """The teacher."""
     note: _builtins.str
-    """Reason, for people; at most 4,096 characters."""
+    """Reason, for people; cut to 4,096 characters."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     answers_until_ms: _builtins.int
     """A request for help after this time of the alert's timeline stays open; 0 answers all. Ignored
     below feature level 29.
@@ -910,7 +920,7 @@ class InterventionWindow(_message.Message):
     errors: _builtins.float
     """Errors."""
     decisions: _builtins.float
-    """Errors and correct answers."""
+    """Number of answers, right or wrong: `errors` plus the correct ones."""
     hints: _builtins.float
     """Hints and requests for help."""
     corrections: _builtins.float
@@ -960,9 +970,9 @@ class RecordInterventionRequest(_message.Message):
     kind: _builtins.str
     """Kind: help, encouragement, feedback, reassign, referral, guidance or technical_help."""
     note: _builtins.str
-    """For people; at most 4,096 characters."""
+    """For people; cut to 4,096 characters."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     app_name: _builtins.str
     """App concerned; taken from the alert if alert_id is set."""
     timeline_id: _builtins.str

@@ -31,8 +31,9 @@ class AlertServiceStub(object):
     peer.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the
-    reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat with the same request_id.
     """
 
     def __init__(self, channel):
@@ -84,8 +85,9 @@ class AlertServiceServicer(object):
     peer.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the
-    reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat with the same request_id.
     """
 
     def SubscribeAlerts(self, request, context):
@@ -192,8 +194,9 @@ class AlertService(object):
     peer.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the
-    reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat with the same request_id.
     """
 
     @staticmethod

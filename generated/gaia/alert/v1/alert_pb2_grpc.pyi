@@ -32,8 +32,9 @@ class AlertServiceStub:
     peer.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the
-    reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat with the same request_id.
     """
 
     @_typing.overload
@@ -66,8 +67,9 @@ class AlertServiceAsyncStub(AlertServiceStub):
     peer.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the
-    reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat with the same request_id.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -96,8 +98,9 @@ class AlertServiceServicer:
     peer.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the
-    reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat with the same request_id.
     """
 
     def SubscribeAlerts(

@@ -641,13 +641,13 @@ class Proposal(_message.Message):
     sure: _builtins.bool
     """The mark may count without the teacher."""
     hint: _builtins.str
-    """Help for the student; at most 300 characters, and may be empty."""
+    """Help for the student; cut to 300 characters, and may be empty."""
     chance_micro: _builtins.int
     """Chance that the answer is right, in millionths; unset if the grader gives none."""
     marker: Global___Marker.ValueType
     """MARKER_EMBEDDED or MARKER_MODEL."""
     grader: _builtins.str
-    """Name of the grader, such as that of its model; at most 128 characters."""
+    """Name of the grader, such as that of its model; cut to 128 characters."""
     @_builtins.property
     def points(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bool]:
         """For each point of the rubric, whether the answer makes it; may be empty."""
@@ -806,11 +806,11 @@ class PutQuestionRequest(_message.Message):
     text: _builtins.str
     """What the students are asked; at most 2,000 characters."""
     hint: _builtins.str
-    """What a student sees with a wrong answer; at most 300 characters."""
+    """What a student sees with a wrong answer; cut to 300 characters."""
     teacher_marks_all: _builtins.bool
     """A worker's marks are only proposals from now on."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     spelling_counts: _builtins.bool
     """Case, a final stop and spaces count when a grader compares texts."""
     @_builtins.property
@@ -1045,7 +1045,7 @@ class DeleteQuestionRequest(_message.Message):
     question_id: _builtins.str
     """The question."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -1741,7 +1741,7 @@ class MarkAnswersRequest(_message.Message):
     verdict: Global___Verdict.ValueType
     """The verdict; unset with undo."""
     hint: _builtins.str
-    """Help for the students; at most 300 characters. Without it they see the hint of a proposal with
+    """Help for the students; cut to 300 characters. Without it they see the hint of a proposal with
     the same verdict, or that of the question.
     """
     undo: _builtins.bool
@@ -1749,7 +1749,7 @@ class MarkAnswersRequest(_message.Message):
     teacher_id: _builtins.str
     """The teacher; in a secure cluster the caller's own id is filled in."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def answer_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """1 to 200 answers."""
@@ -1820,7 +1820,7 @@ class RemoveAnswersRequest(_message.Message):
     student_id: _builtins.str
     """The student."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -1888,13 +1888,13 @@ class PutSetRequest(_message.Message):
     version: _builtins.int
     """The version that is replaced."""
     title: _builtins.str
-    """Title for people; 1 to 120 characters."""
+    """Title for people; required, and cut to 120 characters."""
     state: Global___SetState.ValueType
     """The state. An open set needs a question."""
     decimal_comma: _builtins.bool
     """Its author writes 0,5 and not 0.5."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___Question]:
         """Up to 50 questions in their order. One whose question_id the set does not have is new, and gets
@@ -2089,7 +2089,7 @@ class DeleteSetRequest(_message.Message):
     set_id: _builtins.str
     """The set."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -2497,7 +2497,7 @@ class LeadSetRequest(_message.Message):
     unreveal_question_id: _builtins.str
     """A question that takes answers again."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -2584,7 +2584,7 @@ class AssignSetRequest(_message.Message):
     close_student_id: _builtins.str
     """A student for whom it is closed again."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -2737,7 +2737,7 @@ class ImportResultsRequest(_message.Message):
     set_id: _builtins.str
     """The set in this cluster."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___Result]:
         """Up to 100 results. Only student_id and questions are read, with the question ids of this cluster."""
@@ -2881,7 +2881,7 @@ class ReportPlacesRequest(_message.Message):
     reporter_id: _builtins.str
     """An id that the process draws at its start. It has one lease for each school that its calls name."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def places(self) -> _containers.RepeatedCompositeFieldContainer[Global___PlaceReport]:
         """Up to 200 places. These are dropped without an error: those of students whom the roster or the

@@ -32,8 +32,9 @@ class AnswerServiceStub(object):
     since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     def __init__(self, channel):
@@ -161,8 +162,9 @@ class AnswerServiceServicer(object):
     since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     def PutQuestion(self, request, context):
@@ -471,8 +473,9 @@ class AnswerService(object):
     since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     @staticmethod

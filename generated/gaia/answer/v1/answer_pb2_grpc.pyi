@@ -33,8 +33,9 @@ class AnswerServiceStub:
     since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     @_typing.overload
@@ -133,8 +134,9 @@ class AnswerServiceAsyncStub(AnswerServiceStub):
     since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -229,8 +231,9 @@ class AnswerServiceServicer:
     since 1970. It needs feature level 18, and for sets of questions level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     def PutQuestion(

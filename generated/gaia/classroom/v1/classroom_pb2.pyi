@@ -157,7 +157,7 @@ class PutClassroomRequest(_message.Message):
     name: _builtins.str
     """Name for people."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def teacher_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Teachers in any order, at most 1,000; duplicates count once."""
@@ -240,7 +240,7 @@ class ChangeClassroomRequest(_message.Message):
     classroom_id: _builtins.str
     """Id; required."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     members_url: _builtins.str
     """Where an LMS lists the members of this course; empty changes nothing. Below feature level 24
     it is ignored.
@@ -346,7 +346,7 @@ class DeleteClassroomRequest(_message.Message):
     classroom_id: _builtins.str
     """The classroom."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -404,7 +404,7 @@ class ImportClassroomsRequest(_message.Message):
     SAME_PEOPLE_FIELD_NUMBER: _builtins.int
     PREFIXED_IDS_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     same_people: _builtins.bool
     """Confirms that the ids which another school has too are those of the same people."""
     prefixed_ids: _builtins.bool
@@ -742,7 +742,7 @@ class PutSeatsRequest(_message.Message):
     turned: _builtins.bool
     """Whether the room is shown from its other end."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def seats(self) -> _containers.RepeatedCompositeFieldContainer[Global___Seat]:
         """At most 1,000 seats in any order, each place and each student once."""
@@ -908,7 +908,7 @@ class DeleteStudentDataRequest(_message.Message):
     student_id: _builtins.str
     """The student."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,

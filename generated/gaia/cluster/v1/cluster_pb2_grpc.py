@@ -28,9 +28,10 @@ if _version_not_supported:
 class ClusterServiceStub(object):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT,
+    NOT_FOUND, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat the call with the same request_id.
     """
 
     def __init__(self, channel):
@@ -114,9 +115,10 @@ class ClusterServiceStub(object):
 class ClusterServiceServicer(object):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT,
+    NOT_FOUND, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat the call with the same request_id.
     """
 
     def GetStatus(self, request, context):
@@ -311,9 +313,10 @@ def add_ClusterServiceServicer_to_server(servicer, server):
 class ClusterService(object):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT,
+    NOT_FOUND, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat the call with the same request_id.
     """
 
     @staticmethod

@@ -29,9 +29,10 @@ GRPC_VERSION: str
 class ClusterServiceStub:
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT,
+    NOT_FOUND, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat the call with the same request_id.
     """
 
     @_typing.overload
@@ -87,9 +88,10 @@ class ClusterServiceStub:
 class ClusterServiceAsyncStub(ClusterServiceStub):
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT,
+    NOT_FOUND, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat the call with the same request_id.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -141,9 +143,10 @@ class ClusterServiceAsyncStub(ClusterServiceStub):
 class ClusterServiceServicer:
     """ClusterService shows the status of the cluster and changes its settings and members.
 
-    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    For changes through the log these codes mean "definitely not applied": INVALID_ARGUMENT,
+    NOT_FOUND, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means
+    "unknown": repeat the call with the same request_id.
     """
 
     def GetStatus(

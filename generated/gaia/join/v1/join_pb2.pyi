@@ -244,7 +244,7 @@ class CloseJoinRequest(_message.Message):
     classroom_id: _builtins.str
     """The classroom."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -406,7 +406,7 @@ class FreeNamesRequest(_message.Message):
     everybody: _builtins.bool
     """Ends all holds of the classroom."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Up to 1,000 students; empty with everybody."""
@@ -495,7 +495,7 @@ class ConfirmNamesRequest(_message.Message):
     classroom_id: _builtins.str
     """The classroom."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def names(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfirmedName]:
         """Up to 1,000 holds."""
@@ -586,7 +586,7 @@ class IssueLinksRequest(_message.Message):
     classroom_id: _builtins.str
     """The classroom."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     address: _builtins.str
     """The address to which the links lead, or a digest of it; at most 300 characters. GetJoin returns
     it, so that a page can tell when it has changed. Empty keeps the last one. It is ignored below
@@ -784,7 +784,7 @@ class PutOwnClassRequest(_message.Message):
     teacher_id: _builtins.str
     """Teacher of a new class; in a secure cluster the caller's own id is filled in."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def add_names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Names of new students, each of at most 60 characters. A class has at most 60 students."""
@@ -857,7 +857,7 @@ class DeleteOwnClassRequest(_message.Message):
     classroom_id: _builtins.str
     """Its id, which begins with "own:"."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,

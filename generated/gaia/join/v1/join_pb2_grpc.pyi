@@ -32,8 +32,9 @@ class JoinServiceStub:
     time in milliseconds since 1970. It needs feature level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     @_typing.overload
@@ -97,8 +98,9 @@ class JoinServiceAsyncStub(JoinServiceStub):
     time in milliseconds since 1970. It needs feature level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -158,8 +160,9 @@ class JoinServiceServicer:
     time in milliseconds since 1970. It needs feature level 22.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the same request.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    same request.
     """
 
     def OpenJoin(

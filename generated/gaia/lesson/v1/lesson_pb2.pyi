@@ -432,7 +432,7 @@ class EndLessonRequest(_message.Message):
     classroom_id: _builtins.str
     """The classroom."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,

@@ -33,8 +33,9 @@ class LessonServiceStub:
     since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with
+    the same request_id.
     """
 
     @_typing.overload
@@ -59,8 +60,9 @@ class LessonServiceAsyncStub(LessonServiceStub):
     since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with
+    the same request_id.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -81,8 +83,9 @@ class LessonServiceServicer:
     since 1970. It needs feature level 17.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with
+    the same request_id.
     """
 
     def ListLessons(

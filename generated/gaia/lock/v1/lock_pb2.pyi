@@ -90,7 +90,7 @@ class AcquireLockRequest(_message.Message):
     holder: _builtins.str
     """Name of the new holder; required, 1 to 128 characters."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     place: _builtins.int
     """To wait for longer than 60 s, the `place` of the previous response. The caller then keeps its
     place in the queue (feature level 26).
@@ -246,7 +246,7 @@ class ReleaseLockRequest(_message.Message):
     fencing_token: _builtins.int
     """Token of the acquisition."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,

@@ -36,9 +36,9 @@ class LockServiceStub(object):
     a session that fails keeps its locks until their leases end.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING.
-    Every other error means "unknown": repeat the call with the same request_id (RenewLock needs
-    none).
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, and UNAVAILABLE with
+    the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the call with the
+    same request_id (RenewLock needs none).
     """
 
     def __init__(self, channel):
@@ -85,9 +85,9 @@ class LockServiceServicer(object):
     a session that fails keeps its locks until their leases end.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING.
-    Every other error means "unknown": repeat the call with the same request_id (RenewLock needs
-    none).
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, and UNAVAILABLE with
+    the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the call with the
+    same request_id (RenewLock needs none).
     """
 
     def AcquireLock(self, request, context):
@@ -176,9 +176,9 @@ class LockService(object):
     a session that fails keeps its locks until their leases end.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING.
-    Every other error means "unknown": repeat the call with the same request_id (RenewLock needs
-    none).
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, and UNAVAILABLE with
+    the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the call with the
+    same request_id (RenewLock needs none).
     """
 
     @staticmethod

@@ -37,9 +37,9 @@ class LockServiceStub:
     a session that fails keeps its locks until their leases end.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING.
-    Every other error means "unknown": repeat the call with the same request_id (RenewLock needs
-    none).
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, and UNAVAILABLE with
+    the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the call with the
+    same request_id (RenewLock needs none).
     """
 
     @_typing.overload
@@ -76,9 +76,9 @@ class LockServiceAsyncStub(LockServiceStub):
     a session that fails keeps its locks until their leases end.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING.
-    Every other error means "unknown": repeat the call with the same request_id (RenewLock needs
-    none).
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, and UNAVAILABLE with
+    the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the call with the
+    same request_id (RenewLock needs none).
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -111,9 +111,9 @@ class LockServiceServicer:
     a session that fails keeps its locks until their leases end.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING.
-    Every other error means "unknown": repeat the call with the same request_id (RenewLock needs
-    none).
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, and UNAVAILABLE with
+    the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the call with the
+    same request_id (RenewLock needs none).
     """
 
     def AcquireLock(

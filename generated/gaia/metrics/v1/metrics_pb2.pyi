@@ -105,7 +105,9 @@ class Metric(_message.Message):
     A pause is in seconds, and a response_time in milliseconds.
     """
     event_time_ms: _builtins.int
-    """Time by the device's clock, in milliseconds since 1970; 0 is the batch's sent_at_ms."""
+    """Time by the device's clock, in milliseconds since 1970; 0 is the batch's sent_at_ms. For live
+    metrics only its distance from sent_at_ms counts, so that clock may be wrong.
+    """
     def __init__(
         self,
         *,
@@ -150,12 +152,14 @@ class MetricBatch(_message.Message):
     sent_at_ms: _builtins.int
     """The device's clock when this attempt is sent, in milliseconds since 1970. Set it anew at each
     attempt; it is not part of the batch's identity. With 0 the batch's newest event_time_ms takes
-    its place: that event counts as measured now, and the others keep their distance from it.
+    its place: that event counts as measured now, and the others keep their distance from it. On a
+    timeline all events keep their own times.
     """
     timeline_id: _builtins.str
-    """Empty for live metrics. A recorded log or a simulation uses a timeline of its own. Its event
-    times are not shifted, and its clock is the highest accepted sent_at_ms. The batches of one
-    request are applied in order, so that a retry finds the same clock.
+    """Empty for live metrics. A recorded log or a simulation names a timeline, which has its own
+    windows, alerts and clock. Its event times are not shifted, and its clock is the highest
+    accepted sent_at_ms. A request's batches are applied in their order, so each of them can
+    advance the clock for the next.
     """
     classroom_id: _builtins.str
     """Classroom of the student; may be empty. If it differs from that of the batch before, the
@@ -255,15 +259,16 @@ class PublishMetricsRequest(_message.Message):
     may_wait: _builtins.bool
     """Nobody is waiting for these metrics. A busy peer then holds them for up to 250 ms, so that many
     devices share one write to the log; a peer that has fallen behind holds them longer. That wait
-    is added to sent_at_ms. On StreamCalls, a peer that is short of CPU time also delays the response
-    by up to 3 s, or until `hurry`. Leave it unset for errors and requests for help, which pass the
-    metrics of other students. An overloaded peer refuses such a call with RESOURCE_EXHAUSTED if it
-    would miss its deadline.
+    is added to sent_at_ms. On StreamCalls, a peer that is short of CPU time also delays the
+    response by up to 3 s, or until the stream's client sends StreamCallsRequest.hurry. Leave it
+    unset for errors and requests for help: they then overtake the waiting metrics of other
+    students. An overloaded peer refuses such a call with RESOURCE_EXHAUSTED if it would miss its
+    deadline.
     """
     sender_id: _builtins.str
-    """For a program that forwards the batches of others, as `gaia web` does: whose they are. The
-    limits access.source_calls and access.source_metrics then count for this sender, however many
-    sources it has, and not for each source. It is not stored.
+    """For a program that forwards the batches of others, as `gaia web` does: the id of the original
+    sender, such as a device. The limits access.source_calls and access.source_metrics then count
+    for this sender, however many sources it has, and not for each source. It is not stored.
     """
     @_builtins.property
     def batches(self) -> _containers.RepeatedCompositeFieldContainer[Global___MetricBatch]:
@@ -361,17 +366,17 @@ class BatchResult(_message.Message):
     message: _builtins.str
     """The refusal for people."""
     sampled_count: _builtins.int
-    """Metrics that were left out: by the peer under load (metrics.sampling), or see over_limit_count.
-    They count as omissions.
+    """Metrics that the peer did not store, because it was overloaded and kept only a sample
+    (metrics.sampling), or because the window was full (over_limit_count). They count as omissions.
     """
     expired_count: _builtins.int
     """Part of late_count: metrics that are counted but in no window. They are older than all kept
     windows, or their window has too many types. Not set for a duplicate.
     """
     cause: _builtins.str
-    """Narrows the reason NOT_YOUR_CLASS: CLASS_NOT_IN_TOKEN if the batch names a classroom that the
-    sender's principal lacks, so that no change of a roster helps. Otherwise empty. A call that
-    fails for its only batch has it in the metadata `cause`.
+    """Detail of the reason NOT_YOUR_CLASS; otherwise empty. CLASS_NOT_IN_TOKEN means that the
+    sender's access token is not valid for the batch's classroom, so adding the student to a roster
+    does not help. A call that fails for its only batch has it in the error's metadata `cause`.
     """
     event_id: _builtins.str
     """The batch's event_id, if it has one."""
@@ -426,8 +431,9 @@ class RejectedMetric(_message.Message):
     index: _builtins.int
     """Position in the batch, from 0."""
     reason: _builtins.str
-    """Why: VALUE_NOT_FINITE, VALUE_OUT_OF_RANGE, TYPE_INVALID or TIME_IN_FUTURE. With a pass also
-    TIME_TOO_OLD, for a metric more than 55 minutes before sent_at_ms.
+    """Why: VALUE_NOT_FINITE, VALUE_OUT_OF_RANGE, TYPE_INVALID or TIME_IN_FUTURE. A browser that sends
+    through `gaia web` with a student's pass (a short-lived token) may also get TIME_TOO_OLD, for a
+    metric more than 55 minutes before sent_at_ms.
     """
     def __init__(
         self,
@@ -683,7 +689,7 @@ class AnswerSteps(_message.Message):
     """Number of the first step."""
     @_builtins.property
     def right(self) -> _containers.RepeatedScalarFieldContainer[_builtins.float]:
-        """Right answers in each step. An accuracy counts in part."""
+        """Right answers in each step. An `accuracy` of 0.7 adds 0.7 here, and 0.3 to `wrong`."""
 
     @_builtins.property
     def wrong(self) -> _containers.RepeatedScalarFieldContainer[_builtins.float]:
@@ -1135,7 +1141,9 @@ class WatchClassroomRequest(_message.Message):
     with_answers: _builtins.bool
     """Whether to add answers over time."""
     pause_ms: _builtins.int
-    """After changed windows, further changes are gathered for so many milliseconds; at most 5,000."""
+    """Least time between an update with changed windows and the next update, in milliseconds; at most
+    5,000. Changes in between are sent together.
+    """
     def __init__(
         self,
         *,
@@ -1172,8 +1180,8 @@ class WatchClassroomResponse(_message.Message):
     gone from the classroom, or if the peer was restored from a snapshot.
     """
     applied_index: _builtins.int
-    """Index up to which the client has every change with this message; 0 before the first whole
-    update.
+    """With this message, the client has received all changes up to this log index. It is 0 until the
+    first update is complete.
     """
     @_builtins.property
     def aggregates(self) -> _containers.RepeatedCompositeFieldContainer[Global___Aggregate]:

@@ -28,10 +28,11 @@ if _version_not_supported:
 class MetricsServiceStub(object):
     """MetricsService stores the measurements of student apps and keeps exact rolling 5-minute windows.
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
-    RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
-    or the same event_id.
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the batch with the same source_id, source_epoch and sequence, or the
+    same event_id.
     """
 
     def __init__(self, channel):
@@ -80,10 +81,11 @@ class MetricsServiceStub(object):
 class MetricsServiceServicer(object):
     """MetricsService stores the measurements of student apps and keeps exact rolling 5-minute windows.
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
-    RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
-    or the same event_id.
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the batch with the same source_id, source_epoch and sequence, or the
+    same event_id.
     """
 
     def PublishMetrics(self, request, context):
@@ -194,10 +196,11 @@ def add_MetricsServiceServicer_to_server(servicer, server):
 class MetricsService(object):
     """MetricsService stores the measurements of student apps and keeps exact rolling 5-minute windows.
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
-    RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
-    or the same event_id.
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the batch with the same source_id, source_epoch and sequence, or the
+    same event_id.
     """
 
     @staticmethod

@@ -29,10 +29,11 @@ GRPC_VERSION: str
 class MetricsServiceStub:
     """MetricsService stores the measurements of student apps and keeps exact rolling 5-minute windows.
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
-    RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
-    or the same event_id.
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the batch with the same source_id, source_epoch and sequence, or the
+    same event_id.
     """
 
     @_typing.overload
@@ -72,10 +73,11 @@ class MetricsServiceStub:
 class MetricsServiceAsyncStub(MetricsServiceStub):
     """MetricsService stores the measurements of student apps and keeps exact rolling 5-minute windows.
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
-    RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
-    or the same event_id.
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the batch with the same source_id, source_epoch and sequence, or the
+    same event_id.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -111,10 +113,11 @@ class MetricsServiceAsyncStub(MetricsServiceStub):
 class MetricsServiceServicer:
     """MetricsService stores the measurements of student apps and keeps exact rolling 5-minute windows.
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, ALREADY_EXISTS, OUT_OF_RANGE,
-    RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every
-    other error means "unknown": repeat the batch with the same source_id, source_epoch and sequence,
-    or the same event_id.
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the batch with the same source_id, source_epoch and sequence, or the
+    same event_id.
     """
 
     def PublishMetrics(

@@ -83,15 +83,15 @@ class Hello(_message.Message):
     client_address: _builtins.str
     """Address (host:port) at which clients reach the sender."""
     feature_level: _builtins.int
-    """Highest feature level that the sender supports. A leader proposes only commands that every
-    member supports.
+    """Highest feature level that the sender supports; required. The receiver rejects a level below
+    the cluster's. A leader proposes only commands that every member supports.
     """
     software_version: _builtins.str
     """Version of the sender's software, for display."""
     configuration_index: _builtins.int
-    """Index of an entry at which the sender's configuration applied; 0 if it has none. If the
-    receiver's configuration is older, it accepts a sender whose name belongs to another data
-    directory there.
+    """Index of an entry at which the sender's configuration applied; 0 if it has none. A member's
+    data directory may have been replaced while the receiver was away. So a receiver with an older
+    configuration accepts the sender, even if it knows another from_peer_uuid for that node id.
     """
     configuration_term: _builtins.int
     """Term of that entry. Of two configurations the one with the higher term is newer."""
@@ -175,7 +175,9 @@ class Member(_message.Message):
     """A learner receives the log and has no vote."""
     @_builtins.property
     def former_addresses(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Peer addresses that it has moved away from, newest first. Peers ignore them in their options."""
+        """Peer addresses that it has moved away from, newest first. If a peer's `--peer` option still has
+        one of them, that peer uses peer_address instead.
+        """
 
     def __init__(
         self,
@@ -328,7 +330,9 @@ class AppendEntriesRequest(_message.Message):
     closing: _builtins.bool
     """The leader stops normally, so the end of this stream is no sign of a crash."""
     lost_index: _builtins.int
-    """Not 0 if the follower has less than it confirmed: the entry of this term that it must reach."""
+    """Usually 0. If the follower has lost entries that it had acknowledged, it must get the log up to
+    this index again. Until then the leader does not count it for a commit or a read.
+    """
     @_builtins.property
     def hello(self) -> Global___Hello:
         """Identity of the sender and the receiver; only on the first frame of a stream."""
@@ -391,7 +395,10 @@ Global___StateChecksum: _TypeAlias = StateChecksum  # noqa: Y015
 
 @_typing.final
 class AppendEntriesResponse(_message.Message):
-    """AppendEntriesResponse is the follower's response to one frame."""
+    """AppendEntriesResponse is the follower's response to one or more frames. A heartbeat is
+    acknowledged only if it begins a new round. The responses end when the sender closes its side of
+    the stream, so keep that open.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -1157,7 +1164,9 @@ class ReplicaAnnouncement(_message.Message):
     leaving: _builtins.bool
     """It stops now, on purpose."""
     damage: _builtins.str
-    """Why it accepts no writes until an operator has looked; empty if nothing is wrong."""
+    """Error text if the external stream has lost or changed entries; otherwise empty. The replica
+    then accepts no writes, and needs an operator.
+    """
     snapshot_index: _builtins.int
     """Index of the newest snapshot that it knows; 0 if there is none."""
     wall_ms: _builtins.int

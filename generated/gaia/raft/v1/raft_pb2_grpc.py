@@ -79,7 +79,9 @@ class RaftServiceServicer(object):
 
     def RequestVote(self, request, context):
         """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-        (thesis section 9.6). The voter responds only after its vote is on disk.
+        (thesis section 9.6). The voter responds only after its vote is on disk. While it hears from a
+        leader, it denies a pre-vote, and ignores a real request for a higher term without
+        leadership_transfer: that call ends with DEADLINE_EXCEEDED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

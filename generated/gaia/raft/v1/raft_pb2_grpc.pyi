@@ -39,7 +39,9 @@ class RaftServiceStub:
     def __new__(cls, channel: _aio.Channel) -> RaftServiceAsyncStub: ...
     RequestVote: _grpc.UnaryUnaryMultiCallable[_raft_pb2.RequestVoteRequest, _raft_pb2.RequestVoteResponse]
     """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-    (thesis section 9.6). The voter responds only after its vote is on disk.
+    (thesis section 9.6). The voter responds only after its vote is on disk. While it hears from a
+    leader, it denies a pre-vote, and ignores a real request for a higher term without
+    leadership_transfer: that call ends with DEADLINE_EXCEEDED.
     """
     AppendEntries: _grpc.StreamStreamMultiCallable[_raft_pb2.AppendEntriesRequest, _raft_pb2.AppendEntriesResponse]
     """AppendEntries replicates the log (Raft section 5.3). The leader opens one stream to each
@@ -77,7 +79,9 @@ class RaftServiceAsyncStub(RaftServiceStub):
     def __init__(self, channel: _aio.Channel) -> None: ...
     RequestVote: _aio.UnaryUnaryMultiCallable[_raft_pb2.RequestVoteRequest, _raft_pb2.RequestVoteResponse]  # type: ignore[assignment]
     """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-    (thesis section 9.6). The voter responds only after its vote is on disk.
+    (thesis section 9.6). The voter responds only after its vote is on disk. While it hears from a
+    leader, it denies a pre-vote, and ignores a real request for a higher term without
+    leadership_transfer: that call ends with DEADLINE_EXCEEDED.
     """
     AppendEntries: _aio.StreamStreamMultiCallable[_raft_pb2.AppendEntriesRequest, _raft_pb2.AppendEntriesResponse]  # type: ignore[assignment]
     """AppendEntries replicates the log (Raft section 5.3). The leader opens one stream to each
@@ -117,7 +121,9 @@ class RaftServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_raft_pb2.RequestVoteResponse, _abc.Awaitable[_raft_pb2.RequestVoteResponse]]:
         """RequestVote asks for a vote (Raft section 5.2) or, with `pre_vote`, whether it would be granted
-        (thesis section 9.6). The voter responds only after its vote is on disk.
+        (thesis section 9.6). The voter responds only after its vote is on disk. While it hears from a
+        leader, it denies a pre-vote, and ignores a real request for a higher term without
+        leadership_transfer: that call ends with DEADLINE_EXCEEDED.
         """
 
     def AppendEntries(

@@ -233,7 +233,7 @@ class PutSchoolRequest(_message.Message):
     school_id: _builtins.str
     """The school."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -294,7 +294,7 @@ class CloseSchoolRequest(_message.Message):
     to_cell_id: _builtins.str
     """Cell to which it moves; empty if it closes for good."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,

@@ -51,8 +51,9 @@ class SchoolServiceStub:
        classrooms to the school.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with
+    the same request_id.
     """
 
     @_typing.overload
@@ -106,8 +107,9 @@ class SchoolServiceAsyncStub(SchoolServiceStub):
        classrooms to the school.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with
+    the same request_id.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -157,8 +159,9 @@ class SchoolServiceServicer:
        classrooms to the school.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat with
+    the same request_id.
     """
 
     def FindSchool(

@@ -152,7 +152,9 @@ class Session(_message.Message):
     claimed_tasks: _builtins.int
     """Tasks that it holds now."""
     limit: _builtins.str
-    """Limit that it shares with other sessions; empty if there is none."""
+    """Name of the rate limit that it shares with other sessions (see TaskService.PutLimit); empty if
+    there is none.
+    """
     @_builtins.property
     def last_heartbeat_time(self) -> _timestamp_pb2.Timestamp:
         """Log time of the last heartbeat."""
@@ -247,7 +249,7 @@ class RegisterSessionRequest(_message.Message):
     provider: _builtins.str
     """Provider of the AI; at most 128 characters."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     limit: _builtins.str
     """Limit that it shares with other sessions, at most 128 characters; empty is none. An unknown
     limit is created without rates, so that its sessions pause together.
@@ -335,10 +337,10 @@ class HeartbeatRequest(_message.Message):
     """Incarnation that the caller got when it registered; 0 skips the check."""
     register_again: _builtins.bool
     """If the session has failed, registers it again as it was, under the same session_id. Its claims
-    stay lost. Send no incarnation, here or in other calls, and give each process a name of its own.
-    A removed session is still NOT_FOUND. As with RegisterSession, an operator who does this for
-    another principal's session becomes its owner. Peers before 0.5.0 ignore this field and the
-    next.
+    stay lost. That raises its incarnation, so leave the field `incarnation` at 0 in all calls, and
+    give each process a name of its own. A removed session is still NOT_FOUND. As with
+    RegisterSession, an operator who does this for another principal's session becomes its owner.
+    This field and claim_tokens need peers of 0.5.0 or newer.
     """
     @_builtins.property
     def claim_tokens(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
@@ -386,7 +388,7 @@ class HeartbeatResponse(_message.Message):
         order. The task was cancelled, deleted or ended, its claim or deadline expired, or the session
         failed. Stop that work: an ended claim never comes back. A claim that the worker has just ended
         itself is named too. Each heartbeat names a token again for as long as the request has it, so a
-        lost response loses nothing.
+        lost response loses nothing. Peers up to 0.8.0 leave it empty.
         """
 
     def __init__(
@@ -419,7 +421,7 @@ class DeregisterSessionRequest(_message.Message):
     incarnation: _builtins.int
     """Incarnation that the caller got when it registered; 0 skips the check."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -626,7 +628,9 @@ class WatchSessionsRequest(_message.Message):
     sessions. If the peer no longer has the changes since then, it sends RESYNC.
     """
     cluster_id: _builtins.str
-    """Cluster that after_index belongs to. Another cluster sends all sessions."""
+    """The cluster_id that came with after_index. If the cluster has another id, as after a restore,
+    the watch ignores after_index and sends all sessions.
+    """
     interval_ms: _builtins.int
     """Longest time without a message, in milliseconds, 100 to 60,000; 0 is 5,000."""
     specialty: _builtins.str

@@ -30,8 +30,9 @@ class SessionServiceStub(object):
     health. Any peer answers any call.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    call with the same request_id.
     """
 
     def __init__(self, channel):
@@ -82,8 +83,9 @@ class SessionServiceServicer(object):
     health. Any peer answers any call.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    call with the same request_id.
     """
 
     def RegisterSession(self, request, context):
@@ -97,7 +99,8 @@ class SessionServiceServicer(object):
 
     def Heartbeat(self, request, context):
         """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-        the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
+        the reason SESSION_FAILED, register again, or let register_again do that. After
+        STALE_INCARNATION, stop: another process has registered the name, and has the session now.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -194,8 +197,9 @@ class SessionService(object):
     health. Any peer answers any call.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    call with the same request_id.
     """
 
     @staticmethod

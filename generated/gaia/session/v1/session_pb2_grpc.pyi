@@ -31,8 +31,9 @@ class SessionServiceStub:
     health. Any peer answers any call.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    call with the same request_id.
     """
 
     @_typing.overload
@@ -46,7 +47,8 @@ class SessionServiceStub:
     """
     Heartbeat: _grpc.UnaryUnaryMultiCallable[_session_pb2.HeartbeatRequest, _session_pb2.HeartbeatResponse]
     """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-    the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
+    the reason SESSION_FAILED, register again, or let register_again do that. After
+    STALE_INCARNATION, stop: another process has registered the name, and has the session now.
     """
     DeregisterSession: _grpc.UnaryUnaryMultiCallable[_session_pb2.DeregisterSessionRequest, _session_pb2.DeregisterSessionResponse]
     """DeregisterSession removes a session. Its tasks return to the queue at once, without a counted
@@ -73,8 +75,9 @@ class SessionServiceAsyncStub(SessionServiceStub):
     health. Any peer answers any call.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    call with the same request_id.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -85,7 +88,8 @@ class SessionServiceAsyncStub(SessionServiceStub):
     """
     Heartbeat: _aio.UnaryUnaryMultiCallable[_session_pb2.HeartbeatRequest, _session_pb2.HeartbeatResponse]  # type: ignore[assignment]
     """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-    the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
+    the reason SESSION_FAILED, register again, or let register_again do that. After
+    STALE_INCARNATION, stop: another process has registered the name, and has the session now.
     """
     DeregisterSession: _aio.UnaryUnaryMultiCallable[_session_pb2.DeregisterSessionRequest, _session_pb2.DeregisterSessionResponse]  # type: ignore[assignment]
     """DeregisterSession removes a session. Its tasks return to the queue at once, without a counted
@@ -111,8 +115,9 @@ class SessionServiceServicer:
     health. Any peer answers any call.
 
     Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED, and
+    UNAVAILABLE with the reason NO_QUORUM or DRAINING. Every other error means "unknown": repeat the
+    call with the same request_id.
     """
 
     def RegisterSession(
@@ -131,7 +136,8 @@ class SessionServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_session_pb2.HeartbeatResponse, _abc.Awaitable[_session_pb2.HeartbeatResponse]]:
         """Heartbeat keeps a session alive; send one every 10 s by default. After FAILED_PRECONDITION with
-        the reason STALE_INCARNATION or SESSION_FAILED register again, or let register_again do that.
+        the reason SESSION_FAILED, register again, or let register_again do that. After
+        STALE_INCARNATION, stop: another process has registered the name, and has the session now.
         """
 
     def DeregisterSession(

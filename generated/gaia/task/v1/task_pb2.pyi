@@ -211,7 +211,9 @@ class _AssignmentObstacleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_As
     ASSIGNMENT_OBSTACLE_MONEY_RESERVED: _AssignmentObstacle.ValueType  # 10
     """Running tasks of the account have reserved the money that its estimate needs."""
     ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT: _AssignmentObstacle.ValueType  # 11
-    """The task is a suspect, because its worker was lost twice in a row, and the session holds another."""
+    """The task may crash its workers: two in a row were lost while they ran it. A session runs only
+    one such task at a time, and this one has another already.
+    """
     ASSIGNMENT_OBSTACLE_TYPE_PAUSED: _AssignmentObstacle.ValueType  # 12
     """The task's type is paused."""
 
@@ -241,7 +243,9 @@ ASSIGNMENT_OBSTACLE_OTHER_TYPES: AssignmentObstacle.ValueType  # 9
 ASSIGNMENT_OBSTACLE_MONEY_RESERVED: AssignmentObstacle.ValueType  # 10
 """Running tasks of the account have reserved the money that its estimate needs."""
 ASSIGNMENT_OBSTACLE_HOLDS_SUSPECT: AssignmentObstacle.ValueType  # 11
-"""The task is a suspect, because its worker was lost twice in a row, and the session holds another."""
+"""The task may crash its workers: two in a row were lost while they ran it. A session runs only
+one such task at a time, and this one has another already.
+"""
 ASSIGNMENT_OBSTACLE_TYPE_PAUSED: AssignmentObstacle.ValueType  # 12
 """The task's type is paused."""
 Global___AssignmentObstacle: _TypeAlias = AssignmentObstacle  # noqa: Y015
@@ -317,7 +321,9 @@ class _MissedRunsEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_MissedRuns
     MISSED_RUNS_LATEST: _MissedRuns.ValueType  # 1
     """Only the latest."""
     MISSED_RUNS_ALL: _MissedRuns.ValueType  # 2
-    """The latest 1,000: in turn, or with allow_overlap at once."""
+    """Each of the latest 1,000. Their tasks run one after the other, or all at once with
+    allow_overlap.
+    """
     MISSED_RUNS_NONE: _MissedRuns.ValueType  # 3
     """None that is more than a minute late."""
 
@@ -329,14 +335,26 @@ MISSED_RUNS_UNSPECIFIED: MissedRuns.ValueType  # 0
 MISSED_RUNS_LATEST: MissedRuns.ValueType  # 1
 """Only the latest."""
 MISSED_RUNS_ALL: MissedRuns.ValueType  # 2
-"""The latest 1,000: in turn, or with allow_overlap at once."""
+"""Each of the latest 1,000. Their tasks run one after the other, or all at once with
+allow_overlap.
+"""
 MISSED_RUNS_NONE: MissedRuns.ValueType  # 3
 """None that is more than a minute late."""
 Global___MissedRuns: _TypeAlias = MissedRuns  # noqa: Y015
 
 @_typing.final
 class Task(_message.Message):
-    """Task is one unit of work."""
+    """Task is one unit of work. Some fields are filled only by these RPCs, and are empty elsewhere:
+
+    - payload, checkpoint and headers: ClaimTasks, and GetTask unless it has without_payload.
+    - result and traceback: GetTask, ListTasks with with_results, and the last message of
+      WatchOutput.
+    - history and total_cost_micros: GetTask.
+    - pause and outcome_used: GetTask and ListTasks.
+    - kept_output_bytes and max_output_bytes: ClaimTasks.
+
+    A caller with the role reader gets no payload, checkpoint, headers, result or traceback.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -407,8 +425,9 @@ class Task(_message.Message):
     result: _builtins.bytes
     """Result of the completed task; at most 1 MiB."""
     last_error: _builtins.str
-    """Error of the last failed attempt. If a dependency made it fail, reads append that task's error
-    until it is requeued or deleted; a watch does not report the end of that.
+    """Error of the last failed attempt. If the task has failed because a dependency did, the text
+    ends with that dependency's own error, until the dependency is requeued or deleted. WatchTasks
+    sends no change when that part disappears.
     """
     progress: _builtins.float
     """Progress of the current attempt, 0 to 1, as its holder reported it."""
@@ -417,17 +436,19 @@ class Task(_message.Message):
     pending_dependencies: _builtins.int
     """Tasks of depends_on that are not COMPLETED yet."""
     fair_key: _builtins.str
-    """Key of the line in which it waits; empty if there is none."""
+    """Key by which it takes turns with other tasks (see NewTask.fair_key); empty if there is none."""
     account: _builtins.str
     """Account that pays for it; empty if there is none."""
     over_budget: _builtins.bool
-    """The budget of its account has no room for the current claim. Do not run it: fail it for good,
-    with the error_type BudgetSpent. A claim with fail_over_budget does that by itself.
-    In the response of ExtendClaim it also says that reported usage has spent the budget.
+    """The budget of its account can't pay for the current claim. Don't run the task, but call
+    FailTask with `permanent` and the error_type BudgetSpent. With
+    ClaimTasksRequest.fail_over_budget the peer does that for you. In the response of ExtendClaim
+    it also means that the reported usage has spent the budget.
     """
     school_id: _builtins.str
-    """School that its enqueue or its schedule named; set from feature level 27 on. Without one, the
-    task belongs to the school that is its account, if any.
+    """School in the metadata `gaia-school` of the call that created the task or its schedule; set
+    from feature level 27 on. If it is empty, the task belongs to the school whose id is its
+    account, if there is one.
     """
     payload_evicted: _builtins.bool
     """The task is completed, and a full queue has deleted its payload, checkpoint, headers and
@@ -446,10 +467,13 @@ class Task(_message.Message):
     child_count: _builtins.int
     """Number of its retained children."""
     open_child_count: _builtins.int
-    """Number of its children that have not finished. A watch does not report changes of both counts."""
+    """Number of its children that have not finished. WatchTasks sends no message if only this number
+    or child_count changes.
+    """
     outcome_used: _builtins.bool
-    """It has failed or was cancelled, and its flow has continued without its result. A requeue by a
-    filter skips it. Only GetTask and ListTasks set it, from feature level 28 on.
+    """This child has failed or was cancelled, and its parent has continued without its result.
+    BulkUpdateTasks does not requeue it without include_children. Only GetTask and ListTasks set
+    it, from feature level 28 on.
     """
     total_cost_micros: _builtins.int
     """Cost of the task and all its retained descendants, with what running attempts have reported.
@@ -637,15 +661,18 @@ class NewTask(_message.Message):
     HEADERS_FIELD_NUMBER: _builtins.int
     ORDERED_PAYLOAD_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
-    """Type of work; required."""
+    """Type of work, which selects the handler; required, [A-Za-z0-9._:-]{1,128}."""
     payload: _builtins.bytes
     """Input of the handler; at most 1 MiB."""
     affinity: _builtins.str
-    """Specialty that fits best; empty is "general"."""
+    """Specialty that fits best, [A-Za-z0-9._:-]{1,128}; empty is "general"."""
     priority: _builtins.int
     """Higher goes first; -1,000 to 1,000."""
     idempotency_key: _builtins.str
-    """Key of the client's choice, at most 256 characters. The same key and content is the same task."""
+    """Key of the client's choice, at most 256 characters. While a task with this key is retained, the
+    same content returns that task, even if it has failed or was cancelled. Other content fails
+    with ALREADY_EXISTS. All task types of one principal and school share their keys.
+    """
     max_retries: _builtins.int
     """Retries before it is FAILED, 0 to 1,000; unset takes the policy of its type, or
     task.max_retries (3).
@@ -655,16 +682,19 @@ class NewTask(_message.Message):
     Usually a classroom; empty is no line.
     """
     account: _builtins.str
-    """Account whose budget pays, usually a school. A call that names a school may name only that
-    school, and is charged to it anyway if it has a budget.
+    """Account whose budget pays, usually a school's id. With the metadata `gaia-school`, it must be
+    empty or that school. If that school has a budget, it pays even if this field is empty.
     """
     ordered_payload: _builtins.bytes
-    """With an idempotency_key, the task gets this payload if it is set, and the key compares
-    `payload`: the same JSON with sorted keys. Peers up to 0.7.0 ignore it.
+    """For JSON whose order of keys matters to the handler, but not to the idempotency_key. Put the
+    JSON with sorted keys into `payload`, which the key compares, and the original here, which the
+    handler gets. Ignored without an idempotency_key, and by peers up to 0.7.0.
     """
     @_builtins.property
     def delay(self) -> _duration_pb2.Duration:
-        """Log time before the task may be claimed; at most 30 days, and shorter than the deadline."""
+        """How long after the enqueue the task may first be claimed; at most 30 days, and shorter than the
+        deadline.
+        """
 
     @_builtins.property
     def deadline(self) -> _duration_pb2.Duration:
@@ -730,15 +760,18 @@ class EnqueueTaskRequest(_message.Message):
     HEADERS_FIELD_NUMBER: _builtins.int
     ORDERED_PAYLOAD_FIELD_NUMBER: _builtins.int
     task_type: _builtins.str
-    """Type of work; required."""
+    """Type of work, which selects the handler; required, [A-Za-z0-9._:-]{1,128}."""
     payload: _builtins.bytes
     """Input of the handler; at most 1 MiB."""
     affinity: _builtins.str
-    """Specialty that fits best; empty is "general"."""
+    """Specialty that fits best, [A-Za-z0-9._:-]{1,128}; empty is "general"."""
     priority: _builtins.int
     """Higher goes first; -1,000 to 1,000."""
     idempotency_key: _builtins.str
-    """Key of the client's choice, at most 256 characters. The same key and content is the same task."""
+    """Key of the client's choice, at most 256 characters. While a task with this key is retained, the
+    same content returns that task, even if it has failed or was cancelled. Other content fails
+    with ALREADY_EXISTS. All task types of one principal and school share their keys.
+    """
     max_retries: _builtins.int
     """Retries before it is FAILED, 0 to 1,000; unset takes the policy of its type, or
     task.max_retries (3).
@@ -748,18 +781,21 @@ class EnqueueTaskRequest(_message.Message):
     Usually a classroom; empty is no line.
     """
     account: _builtins.str
-    """Account whose budget pays, usually a school. A call that names a school may name only that
-    school, and is charged to it anyway if it has a budget.
+    """Account whose budget pays, usually a school's id. With the metadata `gaia-school`, it must be
+    empty or that school. If that school has a budget, it pays even if this field is empty.
     """
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     ordered_payload: _builtins.bytes
-    """With an idempotency_key, the task gets this payload if it is set, and the key compares
-    `payload`: the same JSON with sorted keys. Peers up to 0.7.0 ignore it.
+    """For JSON whose order of keys matters to the handler, but not to the idempotency_key. Put the
+    JSON with sorted keys into `payload`, which the key compares, and the original here, which the
+    handler gets. Ignored without an idempotency_key, and by peers up to 0.7.0.
     """
     @_builtins.property
     def delay(self) -> _duration_pb2.Duration:
-        """Log time before the task may be claimed; at most 30 days, and shorter than the deadline."""
+        """How long after the enqueue the task may first be claimed; at most 30 days, and shorter than the
+        deadline.
+        """
 
     @_builtins.property
     def deadline(self) -> _duration_pb2.Duration:
@@ -850,7 +886,7 @@ class BatchEnqueueTasksRequest(_message.Message):
     TASKS_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewTask]:
         """The tasks; 1 to 1,000."""
@@ -919,8 +955,10 @@ class EnqueueChildTasksRequest(_message.Message):
     """Session that holds it."""
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewTask]:
-        """The children; 1 to 1,000. The idempotency_key alone identifies each among its siblings. One
-        that exists stays as it is, but is requeued if it was cancelled with the parent.
+        """The children; 1 to 1,000. Each needs an idempotency_key, and must not have depends_on, fair_key
+        or account. In one request, children with the same key must have the same content. If an
+        earlier request has added the key, that child stays as it is, whatever the new content. It is
+        requeued if it was cancelled with the parent.
         """
 
     def __init__(
@@ -1176,7 +1214,7 @@ class ClaimTasksRequest(_message.Message):
     max_tasks: _builtins.int
     """Most tasks to take, 1 to 1,000; 0 is 1."""
     request_id: _builtins.str
-    """Makes a retry safe: it returns the same claim while that is valid."""
+    """Makes a retry safe: it returns the same claim while that is valid. Use a new UUID per claim."""
     include_unmatched: _builtins.bool
     """Also tasks whose affinity score for this session is 0."""
     incarnation: _builtins.int
@@ -1193,7 +1231,9 @@ class ClaimTasksRequest(_message.Message):
 
     @_builtins.property
     def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Only tasks of these types, at most 100; empty is all."""
+        """Only tasks of these types, at most 100. Empty is all types except the cluster's own, such as
+        gaia.grade, which must be named.
+        """
 
     def __init__(
         self,
@@ -1230,9 +1270,10 @@ class ClaimTasksResponse(_message.Message):
     """Index of the log entry."""
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___Task]:
-        """Claimed tasks with payload, checkpoint and claim_token; empty if there were none. They are
-        fewer than max_tasks if the answer would exceed 3 MiB. With over 60 tasks a long last_error is
-        cut; GetTask returns it whole.
+        """Claimed tasks with payload, checkpoint and claim_token. A session holds at most its
+        max_concurrent_tasks (1 by default), so the list may be short or empty although tasks are
+        pending. Limits, pauses and a response of 3 MiB also shorten it. With over 60 tasks a long
+        last_error is cut; GetTask returns it whole.
         """
 
     def __init__(
@@ -1272,18 +1313,18 @@ class ExtendClaimRequest(_message.Message):
     session_id: _builtins.str
     """Session that holds it."""
     progress: _builtins.float
-    """Progress of the attempt, 0 to 1."""
+    """Progress of the attempt, 0 to 1. Each call replaces it, so a call without it resets it to 0."""
     checkpoint: _builtins.bytes
     """Data for the next attempt, at most 1 MiB; empty keeps the stored checkpoint."""
     request_id: _builtins.str
-    """Makes a retry safe: it can't overwrite a later checkpoint. Kept for 15 minutes."""
+    """Makes a retry safe for 15 minutes: it can't overwrite a later checkpoint. Use a new UUID."""
     kept_output_bytes: _builtins.int
     """With a checkpoint, the number of bytes at the start of the output that the next attempt keeps.
     They must have been written already. Needs feature level 27.
     """
     checkpoint_offset: _builtins.int
-    """If set, the checkpoint continues the stored one at this offset, as WriteOutput does for output.
-    The whole may have 1 MiB. Needs feature level 27.
+    """If set, `checkpoint` is appended to the stored one, and this is the number of bytes before it,
+    as in WriteOutput. Together they may have 1 MiB. Needs feature level 27.
     """
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
@@ -1373,7 +1414,9 @@ class CompleteTaskRequest(_message.Message):
     """
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
-        """Usage of this attempt; unset books the session's estimate."""
+        """Tokens and cost of this attempt, which count for its limit and budget. If unset, the session's
+        estimate counts instead.
+        """
 
     def __init__(
         self,
@@ -1446,7 +1489,9 @@ class Completion(_message.Message):
     """As in CompleteTaskRequest."""
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
-        """Usage of this attempt; unset books the session's estimate."""
+        """Tokens and cost of this attempt, which count for its limit and budget. If unset, the session's
+        estimate counts instead.
+        """
 
     def __init__(
         self,
@@ -1581,22 +1626,28 @@ class FailTaskRequest(_message.Message):
     session_id: _builtins.str
     """Session that holds it."""
     error: _builtins.str
-    """Error text; at most 4,096 characters."""
+    """Error text, for people. Any valid UTF-8 is accepted: the peer removes colour codes, replaces
+    control characters other than tab and line feed, and cuts the text to 4,096 characters.
+    """
     permanent: _builtins.bool
     """The task can never succeed: no retry."""
     error_type: _builtins.str
-    """Kind of the error, for example the name of an exception, at most 128 characters; see
-    TaskPolicy.final_error_types.
+    """Kind of the error, for example the name of an exception; see TaskPolicy.final_error_types. The
+    peer cuts it to one line of 128 characters.
     """
     traceback: _builtins.str
-    """Where the error was raised; at most 8,192 characters."""
+    """Where the error was raised. It is cleaned like `error`. Beyond 8,192 characters its middle is
+    cut.
+    """
     @_builtins.property
     def retry_delay(self) -> _duration_pb2.Duration:
         """Wait before the retry, instead of the backoff, at most 30 days; unset takes the backoff."""
 
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
-        """Usage of this attempt; unset books the session's estimate."""
+        """Tokens and cost of this attempt, which count for its limit and budget. If unset, the session's
+        estimate counts instead.
+        """
 
     def __init__(
         self,
@@ -1670,16 +1721,21 @@ class ReleaseTaskRequest(_message.Message):
     session_id: _builtins.str
     """Session that holds it."""
     wait_for_children: _builtins.bool
-    """The task is BLOCKED until all its children have finished, in any way. If they have already, it
-    waits for pause.duration, if set; no limit is paused. Needs feature level 27.
+    """The task is BLOCKED until all its children are completed, failed or cancelled. If none is
+    unfinished, it returns to the queue at once, or after pause.duration. With this field, `pause`
+    delays only this task. Needs feature level 27.
     """
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
-        """Usage of this attempt; unset books the session's estimate, or nothing if there is a pause."""
+        """Tokens and cost of this attempt, which count for its limit and budget. If unset, the session's
+        estimate counts instead, or nothing if there is a pause.
+        """
 
     @_builtins.property
     def pause(self) -> Global___Pause:
-        """Pauses all sessions of this session's limit. Without a limit only the task waits."""
+        """For a provider that accepts no calls now. All sessions with the same Session.limit get no tasks
+        for this time. If the session has no limit, only this task is delayed.
+        """
 
     def __init__(
         self,
@@ -1708,7 +1764,7 @@ class Pause(_message.Message):
     DURATION_FIELD_NUMBER: _builtins.int
     REASON_FIELD_NUMBER: _builtins.int
     reason: _builtins.str
-    """Reason for operators; at most 256 characters of one line."""
+    """Reason for operators; cut to one line of 256 characters."""
     @_builtins.property
     def duration(self) -> _duration_pb2.Duration:
         """Length, at most 1 hour. Unset or 0 is 1 s, and twice as long after each further pause without a
@@ -1773,9 +1829,9 @@ class CancelTaskRequest(_message.Message):
     task_id: _builtins.str
     """The task."""
     reason: _builtins.str
-    """Reason, for people; at most 4,096 characters."""
+    """Reason, for people; cut to 4,096 characters."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -1836,7 +1892,7 @@ class RequeueTaskRequest(_message.Message):
     task_id: _builtins.str
     """The task."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     include_dependents: _builtins.bool
     """Also the tasks that failed because this one did, and those that failed because of them."""
     from_start: _builtins.bool
@@ -2013,7 +2069,9 @@ class ListTasksResponse(_message.Message):
     """Token of the next page; empty on the last."""
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___Task]:
-        """Tasks in the order of their ids, without payload, result and history."""
+        """Tasks in the order of their ids, without payload and history. They have their results only if
+        the request has with_results.
+        """
 
     def __init__(
         self,
@@ -2220,7 +2278,7 @@ class TaskTypeStats(_message.Message):
     """Tasks that wait for others."""
     @_builtins.property
     def next_available_time(self) -> _timestamp_pb2.Timestamp:
-        """Log time since when the next task in line waits; absent if none does."""
+        """The available_time of the pending task that is claimed next; unset if none is pending."""
 
     def __init__(
         self,
@@ -2557,7 +2615,7 @@ class PutTaskPolicyRequest(_message.Message):
     POLICY_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def policy(self) -> Global___TaskPolicy:
         """The policy; update_time and pause are ignored."""
@@ -2619,7 +2677,7 @@ class DeleteTaskPolicyRequest(_message.Message):
     task_type: _builtins.str
     """The type."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -2793,7 +2851,9 @@ class LimitStatus(_message.Message):
     pause_reason: _builtins.str
     """Reason of that pause."""
     requests_total: _builtins.int
-    """Attempts that have ended, without those that were over budget or never fetched."""
+    """Attempts that have ended. It leaves out claims that never ran: those that were over budget, and
+    those whose caller had left before it got the response.
+    """
     pauses_total: _builtins.int
     """Pauses that began."""
     explanation: _builtins.str
@@ -2841,7 +2901,7 @@ class PutLimitRequest(_message.Message):
     LIMIT_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def limit(self) -> Global___Limit:
         """The limit; status is ignored."""
@@ -2903,7 +2963,7 @@ class DeleteLimitRequest(_message.Message):
     name: _builtins.str
     """The limit."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -3099,7 +3159,7 @@ class PutBudgetRequest(_message.Message):
     BUDGET_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def budget(self) -> Global___Budget:
         """The budget; status is ignored."""
@@ -3164,7 +3224,7 @@ class CorrectBudgetRequest(_message.Message):
     spent_micros: _builtins.int
     """Cost of its ended attempts in this period, in millionths; up to 1,000,000,000 whole units."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -3223,7 +3283,7 @@ class DeleteBudgetRequest(_message.Message):
     account: _builtins.str
     """The account."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -3387,7 +3447,7 @@ class PauseTaskTypeRequest(_message.Message):
     reason: _builtins.str
     """Reason, for people; required."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def duration(self) -> _duration_pb2.Duration:
         """Length of the pause; unset lasts until ResumeTaskType."""
@@ -3451,7 +3511,7 @@ class ResumeTaskTypeRequest(_message.Message):
     task_type: _builtins.str
     """The type."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -3533,11 +3593,11 @@ class TaskFilter(_message.Message):
     """
     @_builtins.property
     def older_than(self) -> _duration_pb2.Duration:
-        """Least time between its creation and the first call."""
+        """Only tasks that were at least this old at the first call of the bulk action."""
 
     @_builtins.property
     def newer_than(self) -> _duration_pb2.Duration:
-        """Most time between its creation and the first call."""
+        """Only tasks that were at most this old at the first call of the bulk action."""
 
     def __init__(
         self,
@@ -3585,7 +3645,7 @@ class BulkUpdateTasksRequest(_message.Message):
     page_token: _builtins.str
     """next_page_token of the previous call; empty for the first."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     from_start: _builtins.bool
     """For a requeue, as in RequeueTask."""
     include_children: _builtins.bool
@@ -3640,9 +3700,10 @@ class BulkUpdateTasksResponse(_message.Message):
     applied_index: _builtins.int
     """Index of the log entry."""
     dependents: _builtins.int
-    """Other tasks that fail because they depend on the cancelled ones, and children that are
-    cancelled, requeued or deleted with their parent. A dry run counts all. A step of a cancel or
-    requeue counts the direct children and about the first 1,000 dependents; the others follow.
+    """Other tasks that the action affects: those that fail because they depend on a cancelled one,
+    and children that are cancelled, requeued or deleted with their parent. A dry run counts all of
+    them. A real cancel or requeue counts only the direct children and about 1,000 dependents. The
+    cluster changes the rest shortly afterwards, without counting them.
     """
     cancel_id: _builtins.int
     """Identifies a cancel for TaskFilter.cancel_id; the same in all its steps. From feature level 27."""
@@ -3705,7 +3766,9 @@ class Schedule(_message.Message):
     """Which runs it catches up on after an outage."""
     @_builtins.property
     def task(self) -> Global___NewTask:
-        """Template of its tasks, without idempotency_key and depends_on. Readers don't get the payload."""
+        """Template of its tasks, without idempotency_key and depends_on. A caller with the role reader
+        does not get its payload.
+        """
 
     @_builtins.property
     def interval(self) -> _duration_pb2.Duration:
@@ -3802,7 +3865,7 @@ class PutScheduleRequest(_message.Message):
     SCHEDULE_FIELD_NUMBER: _builtins.int
     REQUEST_ID_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     @_builtins.property
     def schedule(self) -> Global___Schedule:
         """The schedule; status is ignored."""
@@ -3867,7 +3930,7 @@ class SetSchedulePausedRequest(_message.Message):
     paused: _builtins.bool
     """True pauses it, and false resumes it."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -3926,7 +3989,7 @@ class TriggerScheduleRequest(_message.Message):
     name: _builtins.str
     """The schedule."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,
@@ -3984,7 +4047,7 @@ class DeleteScheduleRequest(_message.Message):
     name: _builtins.str
     """The schedule."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes."""
+    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request."""
     def __init__(
         self,
         *,

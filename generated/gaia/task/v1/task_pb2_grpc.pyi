@@ -27,14 +27,37 @@ GRPC_GENERATED_VERSION: str
 GRPC_VERSION: str
 
 class TaskServiceStub:
-    """TaskService is the task queue. At any log index at most one attempt owns a task. Each attempt has
-    a higher claim_token than the one before. A task is completed at most once, and only with the
-    current token. A handler may still run more than once, so send the token with its writes to other
-    systems.
+    """TaskService is the task queue. A worker takes these steps:
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    1. Call SessionService.RegisterSession once, with a new name and max_concurrent_tasks.
+    2. Every heartbeat_interval_ms, call SessionService.Heartbeat with register_again and the
+       claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
+    3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
+       request_id.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    5. To stop, finish the running tasks and call SessionService.DeregisterSession.
+
+    A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
+    owns a task. Each attempt has a higher claim_token than the one before. A task is completed at
+    most once, and only with the current token. A handler may still run more than once, so send the
+    token with its writes to other systems. Log time is the cluster's own clock, on which all peers
+    agree.
+
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the call with the same request_id.
+
+    Calls of all services may have this metadata:
+
+    - `authorization`: `Bearer TOKEN`, in a secure cluster. The token's owner is the principal.
+    - `gaia-require-leader`: with `true`, a peer that is cut off from the leader fails at once.
+    - `gaia-client`: an id of the calling program, which gives its request ids a scope of their own.
+      Without it, all callers of one principal share a scope.
+    - `gaia-school`: the id of the school for which the call is made. Such a call "names a school".
+
+    A peer's error has its reason, such as STALE_CLAIM, in the trailer `gaia-reason`. If waiting can
+    help, the trailer `gaia-retry-after-ms` says how long.
     """
 
     @_typing.overload
@@ -70,9 +93,10 @@ class TaskServiceStub:
     """
     ClaimTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
-    A pending task gains one level of priority each task.ageing_interval. So a task of priority p
-    goes before each task of priority q > p that became available (q - p + 1) or more intervals
-    later. A repeated request_id returns the same claim while that is valid.
+    So that no task waits for ever, a pending task gains one level of priority in each
+    task.ageing_interval. For example, a task of priority 0 goes before one of priority 2 that
+    became available three or more intervals later. A repeated request_id returns the same claim
+    while that is valid.
     """
     ExtendClaim: _grpc.UnaryUnaryMultiCallable[_task_pb2.ExtendClaimRequest, _task_pb2.ExtendClaimResponse]
     """ExtendClaim restarts the 10 minutes of a claim. It may also store progress for the next
@@ -96,8 +120,9 @@ class TaskServiceStub:
     CancelTask: _grpc.UnaryUnaryMultiCallable[_task_pb2.CancelTaskRequest, _task_pb2.CancelTaskResponse]
     """CancelTask ends a task that is no longer needed, pending or claimed."""
     RequeueTask: _grpc.UnaryUnaryMultiCallable[_task_pb2.RequeueTaskRequest, _task_pb2.RequeueTaskResponse]
-    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. A flow
-    first waits for the children that failed it, which are requeued too.
+    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. If a parent
+    has failed because of its children, they are requeued too, and it is BLOCKED until they have
+    finished.
     """
     GetTask: _grpc.UnaryUnaryMultiCallable[_task_pb2.GetTaskRequest, _task_pb2.GetTaskResponse]
     """GetTask reads one task."""
@@ -173,14 +198,37 @@ class TaskServiceStub:
 
 @_typing.type_check_only
 class TaskServiceAsyncStub(TaskServiceStub):
-    """TaskService is the task queue. At any log index at most one attempt owns a task. Each attempt has
-    a higher claim_token than the one before. A task is completed at most once, and only with the
-    current token. A handler may still run more than once, so send the token with its writes to other
-    systems.
+    """TaskService is the task queue. A worker takes these steps:
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    1. Call SessionService.RegisterSession once, with a new name and max_concurrent_tasks.
+    2. Every heartbeat_interval_ms, call SessionService.Heartbeat with register_again and the
+       claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
+    3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
+       request_id.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    5. To stop, finish the running tasks and call SessionService.DeregisterSession.
+
+    A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
+    owns a task. Each attempt has a higher claim_token than the one before. A task is completed at
+    most once, and only with the current token. A handler may still run more than once, so send the
+    token with its writes to other systems. Log time is the cluster's own clock, on which all peers
+    agree.
+
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the call with the same request_id.
+
+    Calls of all services may have this metadata:
+
+    - `authorization`: `Bearer TOKEN`, in a secure cluster. The token's owner is the principal.
+    - `gaia-require-leader`: with `true`, a peer that is cut off from the leader fails at once.
+    - `gaia-client`: an id of the calling program, which gives its request ids a scope of their own.
+      Without it, all callers of one principal share a scope.
+    - `gaia-school`: the id of the school for which the call is made. Such a call "names a school".
+
+    A peer's error has its reason, such as STALE_CLAIM, in the trailer `gaia-reason`. If waiting can
+    help, the trailer `gaia-retry-after-ms` says how long.
     """
 
     def __init__(self, channel: _aio.Channel) -> None: ...
@@ -213,9 +261,10 @@ class TaskServiceAsyncStub(TaskServiceStub):
     """
     ClaimTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]  # type: ignore[assignment]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
-    A pending task gains one level of priority each task.ageing_interval. So a task of priority p
-    goes before each task of priority q > p that became available (q - p + 1) or more intervals
-    later. A repeated request_id returns the same claim while that is valid.
+    So that no task waits for ever, a pending task gains one level of priority in each
+    task.ageing_interval. For example, a task of priority 0 goes before one of priority 2 that
+    became available three or more intervals later. A repeated request_id returns the same claim
+    while that is valid.
     """
     ExtendClaim: _aio.UnaryUnaryMultiCallable[_task_pb2.ExtendClaimRequest, _task_pb2.ExtendClaimResponse]  # type: ignore[assignment]
     """ExtendClaim restarts the 10 minutes of a claim. It may also store progress for the next
@@ -239,8 +288,9 @@ class TaskServiceAsyncStub(TaskServiceStub):
     CancelTask: _aio.UnaryUnaryMultiCallable[_task_pb2.CancelTaskRequest, _task_pb2.CancelTaskResponse]  # type: ignore[assignment]
     """CancelTask ends a task that is no longer needed, pending or claimed."""
     RequeueTask: _aio.UnaryUnaryMultiCallable[_task_pb2.RequeueTaskRequest, _task_pb2.RequeueTaskResponse]  # type: ignore[assignment]
-    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. A flow
-    first waits for the children that failed it, which are requeued too.
+    """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. If a parent
+    has failed because of its children, they are requeued too, and it is BLOCKED until they have
+    finished.
     """
     GetTask: _aio.UnaryUnaryMultiCallable[_task_pb2.GetTaskRequest, _task_pb2.GetTaskResponse]  # type: ignore[assignment]
     """GetTask reads one task."""
@@ -315,14 +365,37 @@ class TaskServiceAsyncStub(TaskServiceStub):
     """
 
 class TaskServiceServicer:
-    """TaskService is the task queue. At any log index at most one attempt owns a task. Each attempt has
-    a higher claim_token than the one before. A task is completed at most once, and only with the
-    current token. A handler may still run more than once, so send the token with its writes to other
-    systems.
+    """TaskService is the task queue. A worker takes these steps:
 
-    Codes that mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
-    FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM
-    or DRAINING. Every other error means "unknown": repeat the call with the same request_id.
+    1. Call SessionService.RegisterSession once, with a new name and max_concurrent_tasks.
+    2. Every heartbeat_interval_ms, call SessionService.Heartbeat with register_again and the
+       claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
+    3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
+       request_id.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    5. To stop, finish the running tasks and call SessionService.DeregisterSession.
+
+    A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
+    owns a task. Each attempt has a higher claim_token than the one before. A task is completed at
+    most once, and only with the current token. A handler may still run more than once, so send the
+    token with its writes to other systems. Log time is the cluster's own clock, on which all peers
+    agree.
+
+    These codes mean "definitely not applied": INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS,
+    FAILED_PRECONDITION, OUT_OF_RANGE, RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED,
+    UNIMPLEMENTED, and UNAVAILABLE with the reason NO_QUORUM or DRAINING. After any other error the
+    outcome is unknown: repeat the call with the same request_id.
+
+    Calls of all services may have this metadata:
+
+    - `authorization`: `Bearer TOKEN`, in a secure cluster. The token's owner is the principal.
+    - `gaia-require-leader`: with `true`, a peer that is cut off from the leader fails at once.
+    - `gaia-client`: an id of the calling program, which gives its request ids a scope of their own.
+      Without it, all callers of one principal share a scope.
+    - `gaia-school`: the id of the school for which the call is made. Such a call "names a school".
+
+    A peer's error has its reason, such as STALE_CLAIM, in the trailer `gaia-reason`. If waiting can
+    help, the trailer `gaia-retry-after-ms` says how long.
     """
 
     def EnqueueTask(
@@ -388,9 +461,10 @@ class TaskServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_task_pb2.ClaimTasksResponse, _abc.Awaitable[_task_pb2.ClaimTasksResponse]]:
         """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
-        A pending task gains one level of priority each task.ageing_interval. So a task of priority p
-        goes before each task of priority q > p that became available (q - p + 1) or more intervals
-        later. A repeated request_id returns the same claim while that is valid.
+        So that no task waits for ever, a pending task gains one level of priority in each
+        task.ageing_interval. For example, a task of priority 0 goes before one of priority 2 that
+        became available three or more intervals later. A repeated request_id returns the same claim
+        while that is valid.
         """
 
     def ExtendClaim(
@@ -449,8 +523,9 @@ class TaskServiceServicer:
         request: _task_pb2.RequeueTaskRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_task_pb2.RequeueTaskResponse, _abc.Awaitable[_task_pb2.RequeueTaskResponse]]:
-        """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. A flow
-        first waits for the children that failed it, which are requeued too.
+        """RequeueTask makes a FAILED or CANCELLED task pending again, with its retries reset. If a parent
+        has failed because of its children, they are requeued too, and it is BLOCKED until they have
+        finished.
         """
 
     def GetTask(
