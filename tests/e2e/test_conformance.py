@@ -169,7 +169,9 @@ def test_the_examples_and_the_sdk_upload_a_large_result_on_a_slow_line(tmp_path)
     assert done.stdout, done.stderr
     programs = json.loads(done.stdout)["programs"]
     report(f"pauses {[each['pauseSeconds'] for each in programs]} s")
-    assert {each["command"]: list(each["brokenRules"]) for each in programs} == expected
+    assert {each["command"]: list(each["brokenRules"]) for each in programs} == expected, (
+        done.stderr
+    )
     assert programs[1]["pauseSeconds"][SLOW_UPLOAD] > 6  # 900 kB at 1 Mbit/s
 
 
