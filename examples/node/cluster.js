@@ -23,7 +23,8 @@ const Client = grpc.makeClientConstructor(Object.assign({}, ...services), "Gaia"
 const options = {
   "grpc.service_config": readFileSync(`${protos}/service_config.json`, "utf8"),
   "grpc.keepalive_time_ms": 6000,
-  "grpc.keepalive_timeout_ms": 2000,
+  // A ping waits behind a large request, so a short timeout would end each slow upload.
+  "grpc.keepalive_timeout_ms": MAX_DEADLINE_MS,
   "grpc.max_reconnect_backoff_ms": 1000,
   "grpc.use_local_subchannel_pool": 1, // or a new channel would reuse the old connections
 };

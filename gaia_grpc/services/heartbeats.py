@@ -124,12 +124,14 @@ class HeartbeatCollector:
             for calls in waiting.values():
                 self._end(calls, error)
             return
-        place = {"term": outcome.term, "applied_index": outcome.index}
+        respond = partial(
+            session_pb2.HeartbeatResponse, term=outcome.term, applied_index=outcome.index
+        )
         for calls, one in zip(waiting.values(), outcome.result.heartbeats.outcomes, strict=True):
             if one.HasField("refusal"):
                 self._end(calls, refusal_error(one.refusal))
             else:
-                self._end(calls, session_pb2.HeartbeatResponse(session=one.session, **place))
+                self._end(calls, respond(session=one.session))
 
     async def close(self) -> None:
         """Sends what was collected and waits for the answers."""
