@@ -74,10 +74,7 @@ def app(tmp_path_factory):
         (folder / f"{name}.ts").write_text(code, encoding="utf-8")
     for file in (*EXAMPLES.glob("*.js"), *PACKAGE.glob("test/*.ts")):
         shutil.copy(file, folder)
-    stubs = ["--output", folder, "--path", "../../protos/gaia/metrics", "../../protos"]
-    stubs += [f"--path=../../protos/gaia/{name}" for name in ("common", "session", "task")]
-    run_tool(PACKAGE / "node_modules/.bin/buf", "generate", *stubs, cwd=source)
-    (folder / "src/gen").rename(folder / "gen")
+    shutil.copytree(source / "src/gen", folder / "gen")
     options = ["--strict", "--module", "nodenext", "--checkJs", "--outDir", "out"]
     options += ["--types", "node", "--typeRoots", tools / "@types"]
     run_tool("tsc", *options, *folder.glob("*.[jt]s"), cwd=folder)

@@ -75,7 +75,7 @@ export class Attempt implements Claim {
       (offset, data) =>
         host.cluster.call(rpc.writeOutput, { ...this.#claim, offset, data }, this.#patience()),
       Number(task.keptOutputBytes),
-      Number(task.maxOutputBytes),
+      Number(task.maxOutputBytes) || Infinity, // older peers name no limit
     );
   }
 
@@ -212,7 +212,7 @@ export class Attempt implements Claim {
     } catch (cause) {
       if (!(cause instanceof GaiaError)) throw cause;
       // Another attempt would only pay for an invalid result again.
-      const Kind = cause.code === "INVALID_ARGUMENT" ? Fail : Retry;
+      const Kind = ["INVALID_ARGUMENT", "OUT_OF_RANGE"].includes(cause.code) ? Fail : Retry;
       throw new Kind(`the result or output was not stored: ${cause.message}`, { cause });
     }
   }

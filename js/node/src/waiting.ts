@@ -1,5 +1,6 @@
 // Waits that an AbortSignal ends. `AbortSignal.any` is avoided: it leaks memory in Node 20.
 
+import { setMaxListeners } from "node:events";
 import { setTimeout } from "node:timers/promises";
 
 /** Waits for the time, or until the signal is aborted. Never rejects. */
@@ -9,6 +10,7 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
 
 /** Calls the listener once the signal is aborted. Returns a function that removes the listener. */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
+  if (signal) setMaxListeners(0, signal); // many calls may share it, which is no leak
   if (signal?.aborted) listener();
   signal?.addEventListener("abort", listener);
   return () => signal?.removeEventListener("abort", listener);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { describe, it } from "node:test";
-import { type AlertOptions, connect, type Task } from "gaia-node";
-import { gaia, metrics, PEER, startProxy, startWorker, stored, tasks } from "./support.js";
+import { type AlertEvent, connect, type Task } from "gaia-node";
+import { gaia, PEER, startProxy, startWorker, stored, tasks } from "./support.js";
 
 describe("a caller", { concurrency: true }, () => {
   it("enqueues once, although a response is lost and a peer is down", async (test) => {
@@ -73,28 +73,29 @@ describe("a caller", { concurrency: true }, () => {
     await assert.rejects((await gaia.enqueue(type)).result(), /result of task .* is not JSON/);
   });
 
-  it("continues alerts after a cursor, but not that of another cluster", async () => {
-    const classroomId = randomUUID();
-    const next = async (options: AlertOptions) => {
-      for await (const event of gaia.alerts({ classroomId, ...options })) return event;
+  it("continues alerts after a cursor, but not that of another cluster", async (test) => {
+    const find = async (after: string | undefined, isWanted: (event: AlertEvent) => boolean) => {
+      for await (const event of gaia.alerts({ kind: "ALERT_KIND_OPERATIONAL", after })) {
+        if (isWanted(event)) return event;
+      }
       throw new Error("the alerts have ended");
     };
-    let sequence = 0n;
-    const askForHelp = (studentId: string) => {
-      const source = { sourceId: classroomId, sourceEpoch: 1n, sequence: ++sequence };
-      const batch = { ...source, classroomId, studentId, appName: "math" };
-      return metrics.publishMetrics({
-        batches: [{ ...batch, metrics: [{ metricType: "help", value: 1 }] }],
-      });
+    const raiseAlert = async () => {
+      const { type } = startWorker(test, () => Promise.reject(new Error("a dead letter")));
+      await assert.rejects((await gaia.enqueue(type, null, { maxRetries: 0 })).result());
+      return type;
     };
     let hasSubscribed = false;
-    const first = next({ after: undefined }).finally(() => (hasSubscribed = true));
-    while (!hasSubscribed) await askForHelp(`early-${sequence}`);
-    await askForHelp("ben");
-    const { cursor, change } = await first;
-    assert.equal(change, "ALERT_CHANGE_OPENED");
-    const missed = await next({ after: cursor, studentId: "ben" });
-    assert.deepEqual([missed.alert.studentId, missed.alert.resolvedBy], ["ben", ""]);
-    await assert.rejects(next({ after: "1@other" }), { reason: "CLUSTER_MISMATCH" });
+    const first = find(undefined, () => true).finally(() => (hasSubscribed = true));
+    while (!hasSubscribed) await raiseAlert();
+    const { cursor, sequence } = await first;
+    const type = await raiseAlert();
+    assert.equal(Number((await find(cursor, () => true)).sequence), Number(sequence) + 1);
+    const { change, alert } = await find(cursor, (event) => event.alert.subject === type);
+    assert.deepEqual([change, alert.resolvedBy], ["ALERT_CHANGE_OPENED", ""]);
+    await assert.rejects(
+      find("1@other", () => true),
+      { reason: "CLUSTER_MISMATCH" },
+    );
   });
 });

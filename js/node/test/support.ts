@@ -9,7 +9,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "@connectrpc/connect";
 import { createGrpcTransport } from "@connectrpc/connect-node";
 import { connect, type Job, type ServeOptions } from "gaia-node";
-import { MetricsService } from "./gen/gaia/metrics/v1/metrics_pb.js";
 import { SessionService } from "./gen/gaia/session/v1/session_pb.js";
 import { TaskService } from "./gen/gaia/task/v1/task_pb.js";
 
@@ -20,7 +19,6 @@ const transport = createGrpcTransport({ baseUrl: `http://${PEER}` });
 /** Plain stubs, which show what the peer has stored. */
 export const tasks = createClient(TaskService, transport);
 export const sessions = createClient(SessionService, transport);
-export const metrics = createClient(MetricsService, transport);
 
 export async function stored(taskId: string) {
   const { task } = await tasks.getTask({ taskId });
