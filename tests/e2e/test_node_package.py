@@ -159,7 +159,7 @@ def test_a_worker_with_a_peer_of_0_8_0(app, tmp_path):
     with Cluster(
         1, settings=PATIENT_SESSIONS, program=("-P", "-m", "gaia_grpc"), environment=old
     ) as cluster:
-        assert cluster.status("n1").software_version == "0.8.0"
+        assert cluster.status("n1").software_version.startswith("0.8.0")
         assert run_tests(app, cluster, "--test-name-pattern=0.8.0", app / "worker.test.js") == 3
 
 

@@ -36,9 +36,9 @@ export async function* followAlerts(
   // The round trip drops the options that are undefined.
   const filter = fromJson(AlertFilterSchema, JSON.parse(JSON.stringify(selection)));
   let position = after ? parseCursor(after) : undefined;
-  const makeRequest = () => ({
+  const makeRequest = (progressIntervalMs: number) => ({
     filter,
-    progressIntervalMs: 1000,
+    progressIntervalMs,
     clusterId: position?.clusterId,
     start: position && { case: "afterSequence" as const, value: position.sequence },
   });

@@ -22,6 +22,10 @@ const MAX_SILENCE_MS = 120_000;
 const MAX_CALL_MS = 600_000;
 const RETRY_PAUSE_MS = 200;
 const MAX_RETRY_PAUSE_MS = 1000;
+/** Progress messages tell a quiet stream from a frozen peer. Many streams get fewer of them each. */
+const PROGRESS_MS = 1000;
+const PROGRESS_MS_PER_STREAM = 50;
+const MAX_PROGRESS_MS = 60_000;
 const FIRST_WARNING_MS = 2000;
 const WARNING_INTERVAL_MS = 30_000;
 const NO_RESPONSE = [
@@ -59,6 +63,7 @@ export class Cluster {
   /** With this header, a peer that is cut off rejects calls at once. */
   readonly #headers: Record<string, string> = { "gaia-require-leader": "true" };
   #warnedMs = -Infinity;
+  #streams = 0;
 
   constructor(settings: Settings) {
     this.#peers = new Peers(settings);
@@ -95,15 +100,22 @@ export class Cluster {
     }
   }
 
-  /** Yields a stream's messages. If it breaks, ends or is silent, opens it with a new request. */
+  /**
+   * Yields a stream's messages. If it breaks, ends or is silent, opens it with a new request, which
+   * must ask for progress messages at the given interval.
+   */
   async *follow<I extends DescMessage, O extends DescMessage>(
     method: DescMethodServerStreaming<I, O>,
-    makeRequest: () => MessageInitShape<I>,
+    makeRequest: (intervalMs: number) => MessageInitShape<I>,
     signal: AbortSignal | undefined,
   ): AsyncGenerator<MessageShape<O>, never> {
     let failures = new Failures();
     for (;;) {
-      const request = create(method.input, makeRequest());
+      const extraMs = Math.min(
+        this.#streams * PROGRESS_MS_PER_STREAM,
+        MAX_PROGRESS_MS - PROGRESS_MS,
+      );
+      const request = create(method.input, makeRequest(PROGRESS_MS + extraMs));
       const input = (async function* () {
         yield request;
       })();
@@ -112,22 +124,24 @@ export class Cluster {
       let unwatch = () => {};
       let used: Connection | undefined;
       let failure: unknown = new Error("the peer ended the stream");
+      this.#streams += 1;
       try {
         const { connection, release } = await this.#peers.acquire(0, signal);
         used = connection;
         cleanUps.push(release);
-        unwatch = used.watch(failures.silenceMs, call);
+        unwatch = used.watch(failures.silenceMs + extraMs, call);
         const stream = await used.transport.stream(method, call.signal, 0, this.#headers, input);
         for await (const message of stream.message) {
           unwatch(); // the time that the consumer takes is no silence
           yield message;
           signal?.throwIfAborted();
           failures = new Failures();
-          unwatch = used.watch(failures.silenceMs, call);
+          unwatch = used.watch(failures.silenceMs + extraMs, call);
         }
       } catch (error) {
         failure = call.signal.aborted ? call.signal : error;
       } finally {
+        this.#streams -= 1;
         for (const cleanUp of [unwatch, ...cleanUps]) cleanUp();
       }
       await this.#recover(failure, used, failures, { signal });

@@ -37,7 +37,10 @@ export class Connection {
         connection.#destroy();
         reject(new Error(`${address}: ${cause}`));
       };
-      const onError = (error: NodeJS.ErrnoException) => fail(error.message || `${error.code}`);
+      const onError = ({ code, message }: NodeJS.ErrnoException) => {
+        const isPlain = code === "ERR_SSL_WRONG_VERSION_NUMBER";
+        fail(isPlain ? "it speaks no TLS, but credentials are set" : message || `${code}`);
+      };
       const hint = credentials ? "" : " (a secure cluster needs GAIA_CREDENTIALS)";
       const onClose = () => fail(`the connection was closed${hint}`);
       const remove = onAbort(signal, () => fail("no response"));

@@ -46,8 +46,9 @@ export class Peers {
   async #open(): Promise<void> {
     this.#current?.retire();
     const ended = new AbortController();
-    const limitMs = this.#connectMs + this.#addresses.length * STAGGER_MS;
-    const timer = setTimeout(() => ended.abort(), limitMs);
+    // Counting ticks leaves out the time in which this process was too busy to see a response.
+    let ticksLeft = this.#connectMs / STAGGER_MS + this.#addresses.length;
+    const timer = setInterval(() => --ticksLeft <= 0 && ended.abort(), STAGGER_MS);
     const tries = this.#addresses.map(async (address, place) => {
       if (place > 0) await pause(place * STAGGER_MS, ended.signal);
       ended.signal.throwIfAborted();
@@ -63,7 +64,7 @@ export class Peers {
       if (ended.signal.aborted) this.#connectMs = Math.min(this.#connectMs + 500, MAX_CONNECT_MS);
       throw new Error((error as AggregateError).errors.map((each) => each.message).join("; "));
     } finally {
-      clearTimeout(timer);
+      clearInterval(timer);
       ended.abort();
     }
   }

@@ -9,6 +9,8 @@ import { cleanText, MAX_ERROR_CHARACTERS } from "./texts.js";
 import { checkNumber, decode, encode, withSortedKeys } from "./values.js";
 
 const RETRY_FOR_MS = 30_000;
+/** In a busy process, a single try may last longer than that. */
+const MIN_TRIES = 4;
 const rpc = TaskService.method;
 
 interface Abortable {
@@ -47,8 +49,12 @@ export interface Task<Result = unknown> {
 }
 
 function limited(signal: AbortSignal | undefined): CallOptions {
-  const endMs = performance.now() + RETRY_FOR_MS;
-  return { signal, givesUp: () => performance.now() > endMs };
+  let endMs: number | undefined;
+  const givesUp = (failures: number) => {
+    endMs ??= performance.now() + RETRY_FOR_MS;
+    return failures >= MIN_TRIES && performance.now() > endMs;
+  };
+  return { signal, givesUp };
 }
 
 function toDuration(name: string, ms: number | undefined) {
@@ -86,10 +92,11 @@ export async function enqueue<Result>(
 
 /** Yields the messages of `WatchOutput`, up to the one that has the finished task. */
 async function* watch(cluster: Cluster, taskId: string, signal: AbortSignal | undefined) {
-  const request = { taskId, intervalMs: 1000, claimToken: 0n, offset: 0n };
-  for await (const message of cluster.follow(rpc.watchOutput, () => ({ ...request }), signal)) {
-    request.claimToken = message.claimToken;
-    request.offset = message.offset + BigInt(message.data.length);
+  let position = { claimToken: 0n, offset: 0n };
+  const makeRequest = (intervalMs: number) => ({ taskId, intervalMs, ...position });
+  for await (const message of cluster.follow(rpc.watchOutput, makeRequest, signal)) {
+    const offset = message.offset + BigInt(message.data.length);
+    position = { claimToken: message.claimToken, offset };
     yield message;
     if (message.last) return;
   }

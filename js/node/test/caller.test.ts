@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import http2 from "node:http2";
 import { describe, it } from "node:test";
+import type { ConnectRouter } from "@connectrpc/connect";
+import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { type AlertEvent, connect, type Task } from "gaia-node";
-import { gaia, PEER, startProxy, startWorker, stored, tasks } from "./support.js";
+import { TaskService, TaskState, type WatchOutputRequest } from "./gen/gaia/task/v1/task_pb.js";
+import { gaia, listen, PEER, startProxy, startWorker, stored, tasks } from "./support.js";
 
 describe("a caller", { concurrency: true }, () => {
   it("enqueues once, although a response is lost and a peer is down", async (test) => {
@@ -52,6 +56,22 @@ describe("a caller", { concurrency: true }, () => {
       if (shown) onRead();
     }
     assert.equal(shown, "attempt 2");
+  });
+
+  it("asks for fewer progress messages while it waits for many tasks", async (test) => {
+    const intervals: number[] = [];
+    const watchOutput = async function* ({ intervalMs }: WatchOutputRequest) {
+      intervals.push(intervalMs);
+      yield { last: true, task: { state: TaskState.COMPLETED } };
+    };
+    const routes = (router: ConnectRouter) => router.service(TaskService, { watchOutput });
+    const client = connect({
+      cluster: await listen(test, http2.createServer(connectNodeAdapter({ routes }))),
+    });
+    await Promise.all(Array.from({ length: 100 }, () => client.task("t-1").result()));
+    assert.ok(Math.max(...intervals) > 5000);
+    await client.task("t-1").result();
+    assert.equal(intervals.at(-1), 1000);
   });
 
   it("stops waiting at its signal, and for an unknown task", async () => {

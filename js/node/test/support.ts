@@ -73,11 +73,14 @@ export async function startProxy(
       if (!endStream) up.pipe(down).on("wantTrailers", () => down.sendTrailers(trailers));
     });
   });
+  test.after(() => peer.unref());
+  return listen(test, server);
+}
+
+/** Returns the server's address. It outlasts the test, since workers need it to stop. */
+export async function listen(test: TestContext, server: http2.Http2Server): Promise<string> {
   server.on("connection", (socket) => socket.unref());
   await once(server.listen(0, "127.0.0.1"), "listening");
-  test.after(() => {
-    server.unref();
-    peer.unref();
-  });
+  test.after(() => server.unref());
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
