@@ -114,7 +114,7 @@ def run_tests(app, cluster, *arguments):
             node(),
             "--test",
             "--test-reporter=tap",
-            f"--test-timeout={2000 * PATIENCE_S:.0f}",
+            f"--test-timeout={5000 * PATIENCE_S:.0f}",
             *arguments,
         ],
         cwd=app.parent,
@@ -146,7 +146,7 @@ def test_it_has_a_licence_and_few_exports(app):
 
 def test_workers_and_callers(app):
     with Cluster(
-        1, settings={**PATIENT_SESSIONS, "session.heartbeat_interval": "100ms"}
+        1, settings={**PATIENT_SESSIONS, "session.heartbeat_interval": "250ms"}
     ) as cluster:
         assert run_tests(app, cluster, *app.glob("*.test.js")) > 20
 

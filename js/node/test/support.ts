@@ -27,7 +27,7 @@ export async function stored(taskId: string) {
 }
 
 export async function until(condition: () => unknown): Promise<void> {
-  while (!(await condition())) await sleep(20);
+  while (!(await condition())) await sleep(100);
 }
 
 /** Serves a task type of its own until the test ends. */

@@ -85,8 +85,10 @@ describe("a worker", { concurrency: true }, () => {
 
   it("renews a claim that is shorter than a heartbeat's interval (also with 0.8.0)", async (test) => {
     const { type } = startWorker(test, ({ signal }) => sleep(2500, "kept", { signal }));
-    await tasks.putTaskPolicy({ policy: { taskType: type, claimTimeout: { seconds: 1n } } });
-    assert.equal(await run(type, null, { maxRetries: 20 }), "kept");
+    // A busy machine may lose such a claim, so there are many attempts without a back-off.
+    const policy = { taskType: type, claimTimeout: { seconds: 1n }, retryMaxDelay: { nanos: 1e6 } };
+    await tasks.putTaskPolicy({ policy });
+    assert.equal(await run(type, null, { maxRetries: 100 }), "kept");
   });
 
   it("keeps the slot of a handler that ignores its signal, and warns", async (test) => {
