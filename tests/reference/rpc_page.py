@@ -84,9 +84,9 @@ A frozen peer closes no connection, so also set keepalive on the channel:
 Only libraries on gRPC's C core, such as Python's, need the options with `http2`. The last two
 are for slow lines: there, the pings that measure the bandwidth would wait behind a large response,
 time out, and end the connection. A peer allows one ping in
-{LEAST_CLIENT_PING_INTERVAL_MS // 1000} s, and disconnects a client that keeps sending more. In Node, a
-ping waits behind a large request, so use a timeout of 60 s there, and short deadlines to notice a
-frozen peer.
+{LEAST_CLIENT_PING_INTERVAL_MS // 1000} s, and disconnects a client that keeps sending more.
+In Node, a ping waits behind a large request. Use a timeout of 60 s there, and short deadlines to
+notice a frozen peer.
 
 In Node and on the C core, the option `grpc.service_config` takes the file's text. Also set
 `grpc.max_reconnect_backoff_ms` to 1000, and `grpc.use_local_subchannel_pool` to 1. Without the
