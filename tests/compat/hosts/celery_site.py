@@ -13,6 +13,8 @@ from gaia_grpc.app import App
 from gaia_grpc.client import connect_blocking
 
 TASKS = 3
+PLAYS = int(os.environ.get("PLAYS", TASKS))
+"""So many of the tasks record metrics."""
 
 celery = Celery(broker="memory://")
 celery.conf.broker_transport_options = {"polling_interval": 0.05}
@@ -34,8 +36,9 @@ def buffer():
 
 @celery.task
 def play(number):
-    for _ in range(7):
-        buffer().record("move")
+    if number <= PLAYS:
+        for _ in range(7):
+            buffer().record("move")
     if number == TASKS:
         os.kill(worker_pid, signal.SIGTERM)
 

@@ -21,9 +21,16 @@ def run_worker(cluster, student_id, *options, **variables):
         return done, client.metrics.aggregate(student_id, "chess").aggregate.metrics[0].count
 
 
-def test_a_child_that_is_replaced_and_one_that_is_stopped(cluster1):
-    done, count = run_worker(cluster1, "prefork", "--max-tasks-per-child", "2")
-    assert count == 3 * 7
+def test_a_child_that_is_replaced(cluster1):
+    done, count = run_worker(cluster1, "replaced", "--max-tasks-per-child", "2", PLAYS="2")
+    assert count == 2 * 7, done.stdout + done.stderr
+    assert "a child has ended" in done.stdout, done.stderr
+
+
+@pytest.mark.long
+def test_a_child_that_ends_with_its_worker(cluster1):
+    done, count = run_worker(cluster1, "stopped", "--max-tasks-per-child", "2", "-l", "debug")
+    assert count == 3 * 7, done.stdout + done.stderr
     assert done.stdout.count("a child has ended") == 2, done.stderr
 
 
