@@ -27,11 +27,12 @@ def test_a_child_that_is_replaced(cluster1):
     assert "a child has ended" in done.stdout, done.stderr
 
 
-@pytest.mark.long
 def test_a_child_that_ends_with_its_worker(cluster1):
-    done, count = run_worker(cluster1, "stopped", "--max-tasks-per-child", "2", "-l", "debug")
+    """It is the first child. With this broker, a thread forks the later ones, and Linux kills
+    them when that thread ends, since Celery sets PR_SET_PDEATHSIG."""
+    done, count = run_worker(cluster1, "stopped")
     assert count == 3 * 7, done.stdout + done.stderr
-    assert done.stdout.count("a child has ended") == 2, done.stderr
+    assert done.stdout.count("a child has ended") == 1, done.stderr
 
 
 @pytest.mark.long
