@@ -13,7 +13,7 @@ AnyHook = TypeVar("AnyHook", bound=Callable[..., Any])
 
 
 class Hook:
-    def __init__(self, function: Callable[..., Any], *parameters: str) -> None:
+    def __init__(self, function: Any, *parameters: str) -> None:
         """Raises `ConfigError` unless the function is a hook with these parameters."""
         self.name = getattr(function, "__qualname__", repr(function))
         if not callable(function) or inspect.iscoroutinefunction(function):
