@@ -5,6 +5,7 @@ import itertools
 import json
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 from contextlib import asynccontextmanager
@@ -42,8 +43,13 @@ await gaia.enqueue("count").catch((error) => console.log(error.code));
 STUBBORN = """
 import { connect } from "gaia-node";
 
-const hang = () => new Promise(() => setInterval(() => console.log("running"), 100));
-await connect().serve({ hang }, { graceMs: 0 });
+const hang = () => new Promise(() => {
+  setInterval(() => {}, 1000);
+  console.log("running");
+});
+await connect({ log: console.log }).serve({ hang }, { graceMs: 3_600_000 });
+console.log("served");
+setTimeout(() => console.log("cleaned up"), 3000);
 """
 PATIENT_SESSIONS = {"session.degraded_after": "30m", "session.failed_after": "1h"}
 
@@ -66,7 +72,13 @@ def app(tmp_path_factory):
     run_tool("npm", "pack", "--pack-destination", folder, cwd=source)
     (folder / "package.json").write_text('{"type": "module"}')
     shutil.copy(PACKAGE / ".npmrc", folder)
-    run_tool("npm", "install", "--prefer-offline", *folder.glob("*.tgz"), cwd=folder)
+    # With these copies npm needs no registry. It removes those that the package doesn't declare.
+    locked = json.loads((PACKAGE / "package-lock.json").read_text(encoding="utf-8"))["packages"]
+    for path, entry in locked.items():
+        if path and not entry.get("dev"):
+            shutil.copytree(PACKAGE / path, folder / path)
+    offline = ["--offline", "--cache", root / "cache"]
+    run_tool("npm", "install", *offline, *folder.glob("*.tgz"), cwd=folder)
 
     shown = [code for language, code in BLOCKS if language == "ts"]
     programs = dict(zip(("count", "caller", "alerts"), shown, strict=True))
@@ -107,7 +119,13 @@ async def printed(program, **variables):
     return output.decode()
 
 
-def run_tests(app, cluster, *arguments):
+async def line_with(text, process):
+    """Reads the process's output up to a line with the text, which must come."""
+    while text not in (line := await process.stdout.readline()):
+        assert line, f"the process has ended without {text}"
+
+
+def run_tests(app, cluster, *arguments, **variables):
     """Returns the number of the tests in js/node/test that have passed; none may fail."""
     done = subprocess.run(
         [
@@ -118,7 +136,7 @@ def run_tests(app, cluster, *arguments):
             *arguments,
         ],
         cwd=app.parent,
-        env=peer_environment({"GAIA_CLUSTER": cluster.addresses[0]}),
+        env=peer_environment({"GAIA_CLUSTER": cluster.addresses[0], **variables}),
         capture_output=True,
         text=True,
         check=False,
@@ -148,7 +166,8 @@ def test_workers_and_callers(app):
     with Cluster(
         1, settings={**PATIENT_SESSIONS, "session.heartbeat_interval": "250ms"}
     ) as cluster:
-        assert run_tests(app, cluster, *app.glob("*.test.js")) > 20
+        peer_port = cluster.peer_addresses("n1")["n1"]
+        assert run_tests(app, cluster, *app.glob("*.test.js"), PEER_PORT_ADDRESS=peer_port) > 20
 
 
 def test_a_worker_with_a_peer_of_0_8_0(app, tmp_path):
@@ -180,15 +199,22 @@ async def test_the_examples_of_the_page(app, cluster1):
         assert line.result().endswith(b" ALERT_CHANGE_OPENED\n")
 
 
-async def test_sigterm_ends_a_process_whose_handler_ignores_its_signal(app, cluster1):
+async def test_a_second_signal_releases_the_tasks_and_the_program_goes_on(app, cluster1):
     stubborn = running(app / "stubborn.js", GAIA_CLUSTER=cluster1.addresses[0])
     async with stubborn as worker, cluster1.client() as client:
         task = await client.tasks.enqueue("hang", b"")
-        await worker.stdout.readline()
+        await line_with(b"running", worker)
         worker.terminate()
-        assert await worker.wait() == 1
+        await line_with(b"waiting up to 3600 s for 1 task;", worker)
+        assert (await client.tasks.get(task)).task.claimed_by
+        worker.terminate()
+        await line_with(b"stopped, but a handler ignores job.signal", worker)
+        await line_with(b"served", worker)
         task = (await client.tasks.get(task)).task
         assert (task.claimed_by, task.retry_count) == ("", 0)
+        await line_with(b"cleaned up", worker)
+        worker.terminate()
+        assert await worker.wait() == -signal.SIGTERM
 
 
 @dataclass

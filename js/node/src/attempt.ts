@@ -25,7 +25,10 @@ export interface Job<Data = unknown> {
   readonly id: string;
   /** 1, plus the number of failed attempts. */
   readonly attempt: number;
-  /** The payload as a JSON value. Its type is not checked. Throws `Fail` if it is not JSON. */
+  /**
+   * The payload as a JSON value. Its type is not checked. Throws `Fail` if it is not JSON, or has
+   * an integer that JavaScript would round.
+   */
   readonly data: Data;
   /** The payload's bytes. */
   readonly payload: Uint8Array;
@@ -37,7 +40,10 @@ export interface Job<Data = unknown> {
   write(text: string): void;
 }
 
-/** Its result is stored as JSON, or unchanged if it is a `Uint8Array`. */
+/**
+ * Its result is stored as JSON, or unchanged if it is a `Uint8Array`. A `Date` becomes a string.
+ * `undefined` becomes `null`, and a property with that value is left out.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: each handler declares the type of its own data
 export type Handler = (job: Job<any>) => unknown;
 
@@ -144,10 +150,10 @@ export class Attempt implements Claim {
       payload,
       get data() {
         try {
-          data ??= decode(payload);
+          data ??= decode(payload, "the payload", "job.payload");
           return data;
         } catch (error) {
-          throw new Fail(`the payload is not JSON: ${(error as Error).message}`);
+          throw new Fail((error as Error).message);
         }
       },
       signal: this.#aborted.signal,

@@ -36,6 +36,7 @@ const NO_RESPONSE = [
   Code.Unknown,
 ];
 const FINAL_IN_GRPC = /Method not found!|larger than|metadata (size|has)/;
+const UNKNOWN_METHOD = /no such method|Method not found!/;
 
 export interface CallOptions {
   signal?: AbortSignal | undefined;
@@ -52,9 +53,13 @@ class Failures {
   silenceMs = SILENCE_MS;
 }
 
-function toGaiaError(error: ConnectError): GaiaError {
+function toGaiaError(error: ConnectError, address?: string): GaiaError {
   const code = Code[error.code].replace(/\B[A-Z]/g, "_$&").toUpperCase();
-  return new GaiaError(error.rawMessage, code, error.metadata.get("gaia-reason") ?? "");
+  const message =
+    error.code === Code.Unimplemented && UNKNOWN_METHOD.test(error.rawMessage)
+      ? `${address}: ${error.rawMessage} (is this the peer port instead of the client port?)`
+      : error.rawMessage;
+  return new GaiaError(message, code, error.metadata.get("gaia-reason") ?? "");
 }
 
 export class Cluster {
@@ -162,7 +167,9 @@ export class Cluster {
     const isBusy = error.code === Code.ResourceExhausted && retryAfterMs >= 0;
     // A proxy's status, such as the 404 of a missing route, is never a rejection.
     const isFromPeer = error.metadata.has("gaia-reason") || FINAL_IN_GRPC.test(error.rawMessage);
-    if (isFromPeer && !isBusy && !NO_RESPONSE.includes(error.code)) throw toGaiaError(error);
+    if (isFromPeer && !isBusy && !NO_RESPONSE.includes(error.code)) {
+      throw toGaiaError(error, used?.address);
+    }
 
     failures.count += 1;
     if (isSilent) failures.silenceMs = Math.min(2 * failures.silenceMs, MAX_SILENCE_MS);

@@ -7,15 +7,19 @@ import { type ConnectOptions, readSettings } from "./settings.js";
 import { type EnqueueOptions, enqueue, type Task, taskOf } from "./tasks.js";
 import { type ServeOptions, serve } from "./worker.js";
 
-export type { Job } from "./attempt.js";
+export type { Handler, Job } from "./attempt.js";
 export { Fail, GaiaError, Retry, TaskError } from "./errors.js";
 export type { AlertEvent, AlertOptions, ConnectOptions, EnqueueOptions, ServeOptions, Task };
 
 /** A client of one cluster. It needs no closing: only running calls keep the process alive. */
 export interface Gaia {
-  /** Runs a worker with one handler for each task type. Resolves after it has stopped. */
+  /**
+   * Runs a worker with one handler for each task type. Resolves after it has stopped, and never
+   * ends the process. A handler that ignores `job.signal` may then still run, and keep the process
+   * alive; to prevent that, call `process.exit()` after your own cleanup.
+   */
   serve(handlers: Record<string, Handler>, options?: ServeOptions): Promise<void>;
-  /** Adds a task. `data` is sent as JSON, or unchanged if it is a `Uint8Array`. */
+  /** Adds a task. `data` is encoded like the result of a `Handler`. */
   enqueue<Result = unknown>(
     type: string,
     data?: unknown,
@@ -23,7 +27,10 @@ export interface Gaia {
   ): Promise<Task<Result>>;
   /** Returns the handle of an existing task, without a call. */
   task<Result = unknown>(id: string): Task<Result>;
-  /** Yields each alert event once and in order, also if peers fail. */
+  /**
+   * Yields each alert event once and in order, also if peers fail. Alerts about students need the
+   * role `teacher` or `operator`; a `reader` gets only those about the cluster.
+   */
   alerts(options?: AlertOptions): AsyncIterableIterator<AlertEvent>;
 }
 

@@ -14,6 +14,8 @@ export class Output {
   #writtenBytes: number;
   #sending: Promise<void> | undefined;
   #failure: unknown;
+  /** The first half of a surrogate pair, which waits for the next write. */
+  #heldBack = "";
 
   constructor(
     send: (offset: bigint, data: Uint8Array) => Promise<unknown>,
@@ -26,10 +28,14 @@ export class Output {
   }
 
   write(text: string): void {
-    const data = Buffer.from(text);
+    if (typeof text !== "string") throw new TypeError(`write takes a string, not ${typeof text}`);
+    const joined = this.#heldBack + text;
+    const end = /[\ud800-\udbff]/.test(joined.slice(-1)) ? joined.length - 1 : joined.length;
+    const data = Buffer.from(joined.slice(0, end));
     if (this.#writtenBytes + data.length > this.#maxBytes) {
       throw new Fail(`the output would exceed ${this.#maxBytes} bytes (task.max_output_kib)`);
     }
+    this.#heldBack = joined.slice(end);
     this.#writtenBytes += data.length;
     if (this.#failure) return;
     this.#unsent.push(data);

@@ -26,7 +26,13 @@ export interface Settings {
 const LOCAL_PEERS = ["127.0.0.1:50051", "127.0.0.1:50052", "127.0.0.1:50053"];
 
 function readCredentials(path: string): Credentials {
-  const text = readFileSync(path, "utf8");
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch (cause) {
+    const why = (cause as Error).message;
+    throw new Error(`the credentials file ${path} can't be read: ${why}`, { cause });
+  }
   try {
     const file = JSON.parse(text);
     if (typeof file.ca === "string" && typeof file.token === "string") return file;

@@ -6,7 +6,7 @@ import type { CallOptions, Cluster } from "./cluster.js";
 import { MAX_DELAY_MS, TaskError } from "./errors.js";
 import { TaskService, TaskState } from "./gen/gaia/task/v1/task_pb.js";
 import { cleanText, MAX_ERROR_CHARACTERS } from "./texts.js";
-import { checkNumber, decode, encode, withSortedKeys } from "./values.js";
+import { checkInteger, checkNumber, decode, encode, withSortedKeys } from "./values.js";
 
 const RETRY_FOR_MS = 30_000;
 /** In a busy process, a single try may last longer than that. */
@@ -23,7 +23,7 @@ export interface EnqueueOptions extends Abortable {
   idempotencyKey?: string;
   /** Higher goes first; -1,000 to 1,000. */
   priority?: number;
-  /** Retries before the task fails. By default the policy of its type decides. */
+  /** Retries before the task fails, 0 to 1,000. By default the policy of its type decides. */
   maxRetries?: number;
   /** The wait before the task may start. */
   delayMs?: number;
@@ -38,11 +38,19 @@ export interface EnqueueOptions extends Abortable {
 /** The handle of a task. */
 export interface Task<Result = unknown> {
   readonly id: string;
-  /** Waits for the task's end. Returns its JSON result, or throws a `TaskError`. */
+  /**
+   * Waits for the task's end. Returns its JSON result, or throws a `TaskError`. Throws a
+   * `TypeError` if the result is not JSON, or has an integer that JavaScript would round.
+   */
   result(options?: Abortable): Promise<Result>;
+  /** Like `result`, but returns the result's bytes. */
+  resultBytes(options?: Abortable): Promise<Uint8Array>;
   /** Yields what the handler writes, until the task ends. `restarted` voids all earlier text. */
   output(options?: Abortable): AsyncIterableIterator<{ text: string; restarted: boolean }>;
-  /** Cancels an unfinished task, and aborts the signal of its handler. */
+  /**
+   * Cancels the task, and aborts the signal of its handler. If the task has already completed or
+   * failed, throws a `GaiaError` with the reason `ILLEGAL_TRANSITION`.
+   */
   cancel(reason?: string, options?: Abortable): Promise<void>;
   /** Sends the value of a signal to a flow. The first value for each name stays. */
   send(name: string, value: unknown, options?: Abortable): Promise<void>;
@@ -57,9 +65,9 @@ function limited(signal: AbortSignal | undefined): CallOptions {
   return { signal, givesUp };
 }
 
-function toDuration(name: string, ms: number | undefined) {
+function toDuration(name: string, ms: number | undefined, leastMs: number) {
   if (ms === undefined) return undefined;
-  checkNumber(name, ms, 0, MAX_DELAY_MS);
+  checkNumber(name, ms, leastMs, MAX_DELAY_MS);
   return durationFromMs(Math.ceil(ms));
 }
 
@@ -70,6 +78,8 @@ export async function enqueue<Result>(
   options: EnqueueOptions,
 ): Promise<Task<Result>> {
   const { idempotencyKey, priority, maxRetries, fairKey, account, signal } = options;
+  checkInteger("priority", priority ?? 0, -1000, 1000);
+  checkInteger("maxRetries", maxRetries ?? 0, 0, 1000);
   const payload = encode(data);
   // A key compares the bytes of `payload`, and must not depend on the order of an object's keys.
   const compared = idempotencyKey && payload !== data ? withSortedKeys(payload) : payload;
@@ -80,8 +90,8 @@ export async function enqueue<Result>(
     idempotencyKey,
     priority,
     maxRetries,
-    delay: toDuration("delayMs", options.delayMs),
-    deadline: toDuration("deadlineMs", options.deadlineMs),
+    delay: toDuration("delayMs", options.delayMs, 0),
+    deadline: toDuration("deadlineMs", options.deadlineMs, 1),
     fairKey,
     account,
     requestId: randomUUID(),
@@ -111,11 +121,7 @@ async function waitForResult(cluster: Cluster, id: string, signal: AbortSignal |
       const cause = task.lastError && `: ${task.lastError}`;
       throw new TaskError(`task ${id} ${end}${cause}`, id, state, task.lastErrorType);
     }
-    try {
-      return decode(task.result);
-    } catch (cause) {
-      throw new TypeError(`the result of task ${id} is not JSON`, { cause });
-    }
+    return task.result;
   }
   throw new Error(`the peer sent no outcome of task ${id}`);
 }
@@ -132,7 +138,11 @@ async function* readOutput(cluster: Cluster, id: string, signal: AbortSignal | u
 export function taskOf<Result>(cluster: Cluster, taskId: string): Task<Result> {
   return {
     id: taskId,
-    result: (options) => waitForResult(cluster, taskId, options?.signal) as Promise<Result>,
+    async result(options) {
+      const bytes = await waitForResult(cluster, taskId, options?.signal);
+      return decode(bytes, `the result of task ${taskId}`, "resultBytes()") as Result;
+    },
+    resultBytes: (options) => waitForResult(cluster, taskId, options?.signal),
     output: (options) => readOutput(cluster, taskId, options?.signal),
     async cancel(text = "", options = {}) {
       const reason = cleanText(text, MAX_ERROR_CHARACTERS);

@@ -27,6 +27,19 @@ function tracebackOf(error: unknown): string {
   return stacks.join("\nCaused by: ");
 }
 
+/** Returns the error's message with those of its causes: `fetch` itself says only "fetch failed". */
+function messageOf(error: Error): string {
+  let text = String(error.message);
+  let cause = error.cause;
+  for (let depth = 1; cause instanceof Error && depth < MAX_CAUSES; depth += 1) {
+    // A connection that fails at several addresses has a code, but no message.
+    const detail = String(cause.message || ((cause as NodeJS.ErrnoException).code ?? ""));
+    if (!text.includes(detail)) text = text ? `${text}: ${detail}` : detail;
+    cause = cause.cause;
+  }
+  return text;
+}
+
 function describe(error: unknown): { type: string; text: string; traceback: string } {
   try {
     if (!(error instanceof Error)) {
@@ -37,8 +50,8 @@ function describe(error: unknown): { type: string; text: string; traceback: stri
     // As in Python, `Fail` and `Retry` only say how to go on, and their cause gives the type.
     const origin = isPlanned && error.cause instanceof Error ? error.cause : error;
     const type = String(origin.name === "Error" ? origin.constructor.name : origin.name);
-    const text =
-      (isPlanned && error.message) || (origin.message ? `${type}: ${origin.message}` : type);
+    const message = messageOf(origin);
+    const text = (isPlanned && error.message) || (message ? `${type}: ${message}` : type);
     return { type, text: String(text), traceback: tracebackOf(error) };
   } catch {
     return { type: "Error", text: "the handler threw an unreadable value", traceback: "" };

@@ -1,5 +1,7 @@
 // Converts values to the bytes of payloads, results and signals, and back.
 
+import { inspect } from "node:util";
+
 const PLAIN_KINDS = ["Object", "Array", "String", "Number", "Boolean", "Null", "Undefined"];
 
 /** Rejects what `JSON.stringify` would silently turn into `null`, `{}` or a list of bytes. */
@@ -10,7 +12,9 @@ function rejectLosses(this: Record<string, unknown>, key: string, value: unknown
   const isNonFinite = typeof checked === "number" && !Number.isFinite(checked);
   if (PLAIN_KINDS.includes(kind) && !isNonFinite) return value;
   const place = key ? ` at the key ${JSON.stringify(key)}` : "";
-  throw new TypeError(`JSON has no ${isNonFinite ? checked : kind}${place}`);
+  // A valid Date has become a string by now.
+  const name = isNonFinite || kind === "Date" ? checked : kind;
+  throw new TypeError(`JSON has no ${name}${place}`);
 }
 
 function sortKeys(_key: string, value: unknown): unknown {
@@ -26,15 +30,44 @@ export function encode(value: unknown): Uint8Array {
 
 /** Returns the same JSON with the keys of each object in a fixed order. */
 export function withSortedKeys(json: Uint8Array): Uint8Array {
-  return Buffer.from(JSON.stringify(decode(json), sortKeys));
+  return Buffer.from(JSON.stringify(JSON.parse(new TextDecoder().decode(json)), sortKeys));
 }
 
-/** Reads JSON. No bytes mean `null`, as in the Python SDK. */
-export function decode(data: Uint8Array): unknown {
-  return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(data) || "null");
+/** Whether valid JSON has an integer that JavaScript would write with other digits. */
+function hasRoundedInteger(json: string): boolean {
+  if (!/\d{16}/.test(json)) return false;
+  const withoutStrings = json.replace(/\\./g, "").replace(/"[^"]*"/g, "");
+  const numbers = withoutStrings.match(/\d[\d.eE+-]*/g) ?? [];
+  return numbers.some((each) => /^\d+$/.test(each) && String(Number(each)) !== each);
+}
+
+/**
+ * Reads JSON. No bytes mean `null`, as in the Python SDK. An error has the `name` of the data, and
+ * the `accessor` that returns its bytes.
+ */
+export function decode(data: Uint8Array, name: string, accessor: string): unknown {
+  let problem: string;
+  try {
+    const json = new TextDecoder("utf-8", { fatal: true }).decode(data) || "null";
+    const value = JSON.parse(json);
+    if (!hasRoundedInteger(json)) return value;
+    problem = "has an integer beyond 2^53, which JavaScript would round";
+  } catch (error) {
+    problem = `is not JSON: ${(error as Error).message}`;
+  }
+  throw new TypeError(`${name} ${problem}; ${accessor} has its bytes`);
 }
 
 export function checkNumber(name: string, value: number, least: number, most: number): void {
   if (typeof value === "number" && value >= least && value <= most) return;
-  throw new RangeError(`${name} must be a number from ${least} to ${most}, but is ${value}`);
+  throw outOfRange(name, `a number from ${least} to ${most}`, value);
+}
+
+export function checkInteger(name: string, value: number, least: number, most: number): void {
+  if (Number.isInteger(value) && value >= least && value <= most) return;
+  throw outOfRange(name, `an integer from ${least} to ${most}`, value);
+}
+
+function outOfRange(name: string, range: string, value: unknown): RangeError {
+  return new RangeError(`${name} must be ${range}, but is ${inspect(value)}`);
 }

@@ -24,8 +24,16 @@ export function orAbort<T>(promise: Promise<T>, signal: AbortSignal | undefined)
   });
 }
 
-/** Waits until the promise is fulfilled, but no longer than the time. */
-export async function atMost(ms: number, promise: Promise<unknown>): Promise<void> {
+/** Waits until the promise is fulfilled, the time has passed, or the signal is aborted. */
+export async function atMost(
+  ms: number,
+  promise: Promise<unknown>,
+  signal?: AbortSignal,
+): Promise<void> {
   const ended = new AbortController();
-  await Promise.race([promise, pause(ms, ended.signal)]).finally(() => ended.abort());
+  const remove = onAbort(signal, () => ended.abort());
+  await Promise.race([promise, pause(ms, ended.signal)]).finally(() => {
+    remove();
+    ended.abort();
+  });
 }

@@ -8,14 +8,13 @@ import { GaiaError } from "./errors.js";
 import { type Task, TaskService } from "./gen/gaia/task/v1/task_pb.js";
 import { Session } from "./session.js";
 import type { Settings } from "./settings.js";
-import { checkNumber } from "./values.js";
+import { checkInteger, checkNumber } from "./values.js";
 import { atMost, onAbort, pause } from "./waiting.js";
 
 const CLAIM_WAIT_MS = 2000;
 const REJECTION_PAUSE_MS = 1000;
 /** The time that an aborted handler gets to clean up. */
 const CLEAN_UP_MS = 2000;
-const EXIT_AFTER_MS = 2000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 const MAX_RESULTS_WITHOUT_ROOM = 100;
 const FATAL_CODES = ["INVALID_ARGUMENT", "PERMISSION_DENIED", "UNAUTHENTICATED", "UNIMPLEMENTED"];
@@ -24,7 +23,10 @@ const STOP_SIGNALS = ["SIGTERM", "SIGINT"];
 export interface ServeOptions {
   /** The most handlers that run at once, 1 to 1,000. The default is 1. */
   concurrency?: number;
-  /** Stops the worker. Without it, SIGTERM and SIGINT do. */
+  /**
+   * Stops the worker. Without it, SIGTERM and SIGINT do: a second one ends the grace time, and a
+   * third one has its default effect.
+   */
   signal?: AbortSignal;
   /** The time that running handlers get to finish after a stop. The default is 25,000. */
   graceMs?: number;
@@ -39,6 +41,7 @@ class Worker implements Host {
   readonly #handlers: Map<string, Handler>;
   readonly #concurrency: number;
   readonly #stopping = new AbortController();
+  readonly #graceEnded = new AbortController();
   #wake = () => {};
   #fatal: unknown;
 
@@ -55,6 +58,10 @@ class Worker implements Host {
     this.#wake();
   }
 
+  endGrace(): void {
+    this.#graceEnded.abort();
+  }
+
   onSlotFreed(): void {
     this.#wake();
   }
@@ -69,18 +76,22 @@ class Worker implements Host {
     const stopped = new AbortController();
     const heartbeats = this.session.keepAlive(stopped.signal).catch((error) => this.#crash(error));
     await this.#claimUntilStopped().catch((error) => this.#crash(error));
-    if (!this.#fatal) await atMost(graceMs, Promise.all(this.running.values()));
+    await atMost(graceMs, Promise.all(this.running.values()), this.#graceEnded.signal);
     for (const attempt of this.running.keys()) attempt.abort("the worker has stopped");
     await atMost(CLEAN_UP_MS, Promise.all(this.running.values()));
     stopped.abort();
     await heartbeats;
     await this.session.deregister();
+    if ([...this.running.keys()].some((attempt) => attempt.isInHandler)) {
+      this.log("stopped, but a handler ignores job.signal and may keep the process alive");
+    }
     if (this.#fatal) throw this.#fatal;
   }
 
   #crash(error: unknown): void {
     this.#fatal ??= error;
     this.stop();
+    this.endGrace();
   }
 
   #freeSlots(): number {
@@ -133,25 +144,27 @@ class Worker implements Host {
   }
 }
 
-/** Stops the worker at the first signal. A second one ends the process, as by default. */
+/** Stops the worker at the first signal, and ends the grace time at the second. */
 async function runUntilProcessSignal(worker: Worker, graceMs: number): Promise<void> {
-  let isSignalled = false;
+  let isStopping = false;
   const removeListeners = () => {
     for (const name of STOP_SIGNALS) process.off(name, onSignal);
   };
   const onSignal = () => {
-    isSignalled = true;
-    removeListeners();
+    if (isStopping) {
+      removeListeners();
+      worker.endGrace();
+      return;
+    }
+    isStopping = true;
     worker.stop();
+    const { size } = worker.running;
+    if (size === 0) return;
+    const wait = `up to ${graceMs / 1000} s for ${size} ${size === 1 ? "task" : "tasks"}`;
+    worker.log(`stopping: waiting ${wait}; a second signal ends the wait`);
   };
   for (const name of STOP_SIGNALS) process.on(name, onSignal);
   await worker.run(graceMs).finally(removeListeners);
-  if (!isSignalled) return;
-  setTimeout(() => {
-    if (worker.running.size === 0) return;
-    worker.log("ending the process, because a handler ignores job.signal");
-    process.exit(1);
-  }, EXIT_AFTER_MS).unref();
 }
 
 export async function serve(
@@ -164,9 +177,9 @@ export async function serve(
   if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {
     throw new TypeError("serve needs an object with a function for each task type");
   }
-  checkNumber("concurrency", concurrency, 1, 1000);
+  checkInteger("concurrency", concurrency, 1, 1000);
   checkNumber("graceMs", graceMs, 0, Infinity);
-  const worker = new Worker(settings, new Map(entries), Math.floor(concurrency));
+  const worker = new Worker(settings, new Map(entries), concurrency);
   const limitMs = Math.min(graceMs, MAX_TIMER_MS);
   if (!signal) return runUntilProcessSignal(worker, limitMs);
   const removeListener = onAbort(signal, () => worker.stop());

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { writeFileSync } from "node:fs";
 import http2 from "node:http2";
+import net from "node:net";
 import { describe, it } from "node:test";
 import type { ConnectRouter } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
@@ -84,13 +86,48 @@ describe("a caller", { concurrency: true }, () => {
     task satisfies Task<string>;
   });
 
-  it("names the cause of a wrong input", async (test) => {
+  it("names the cause of a wrong input", async () => {
     assert.throws(() => connect({ cluster: `http://${PEER}` }), /must be HOST:PORT/);
     assert.throws(() => connect({ credentials: "package.json" }), /not a credentials file/);
-    await assert.rejects(gaia.enqueue("idle", { at: new Date(NaN) }), /no Date at the key "at"/);
+    await assert.rejects(gaia.enqueue("idle", { at: new Date(NaN) }), /no Invalid Date at the key/);
     await assert.rejects(gaia.enqueue("idle", 1, { delayMs: -1 }), /delayMs must be/);
-    const { type } = startWorker(test, () => Buffer.from("plain"));
-    await assert.rejects((await gaia.enqueue(type)).result(), /result of task .* is not JSON/);
+    await assert.rejects(gaia.enqueue("idle", 1, { deadlineMs: 0 }), /deadlineMs .* from 1 to/);
+    await assert.rejects(gaia.enqueue("idle", 1, { priority: 1.5 }), /priority must be an integer/);
+    await assert.rejects(gaia.enqueue("idle", 1, { maxRetries: Infinity }), /maxRetries must be/);
+    assert.throws(() => connect({ credentials: "out" }), /credentials file out .*EISDIR/);
+  });
+
+  it("names the cause of a wrong port, or of credentials for a plain cluster", async (test) => {
+    const cluster = process.env.PEER_PORT_ADDRESS;
+    await assert.rejects(connect({ cluster }).enqueue("idle"), {
+      code: "UNIMPLEMENTED",
+      message: new RegExp(`^${cluster}: .*instead of the client port`),
+    });
+    writeFileSync("dummy.json", JSON.stringify({ ca: "", token: "dummy" }));
+    // A real peer also resets the connection, and that may be noticed first.
+    const plain = net.createServer((socket) =>
+      socket
+        .on("error", () => {})
+        .resume()
+        .write("no TLS"),
+    );
+    const options = { cluster: await listen(test, plain), credentials: "dummy.json" };
+    const warned = new AbortController();
+    // On a busy machine, a try may end with "no response" instead.
+    const log = (message: string) => /no response/.test(message) || warned.abort(message);
+    const call = connect({ ...options, log }).enqueue("idle", 1, warned);
+    await assert.rejects(call, /speaks no TLS, but credentials are set/);
+  });
+
+  it("gets the bytes of a result that is not JSON, or would be rounded", async (test) => {
+    const { type } = startWorker(test, (job) => job.payload);
+    const causes = { plain: /not JSON.*resultBytes/, "9007199254740993": /round.*resultBytes/ };
+    for (const [text, message] of Object.entries(causes)) {
+      const task = await gaia.enqueue(type, Buffer.from(text));
+      await assert.rejects(task.result(), { name: "TypeError", message });
+      assert.equal(Buffer.from(await task.resultBytes()).toString(), text);
+      await assert.rejects(task.cancel(), { reason: "ILLEGAL_TRANSITION" });
+    }
   });
 
   it("continues alerts after a cursor, but not that of another cluster", async (test) => {

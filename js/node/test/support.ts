@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import http2 from "node:http2";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Server } from "node:net";
 import type { TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "@connectrpc/connect";
@@ -78,7 +78,7 @@ export async function startProxy(
 }
 
 /** Returns the server's address. It outlasts the test, since workers need it to stop. */
-export async function listen(test: TestContext, server: http2.Http2Server): Promise<string> {
+export async function listen(test: TestContext, server: Server): Promise<string> {
   server.on("connection", (socket) => socket.unref());
   await once(server.listen(0, "127.0.0.1"), "listening");
   test.after(() => server.unref());

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { describe, it } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Fail, Retry } from "gaia-node";
+import { Fail, type Handler, Retry } from "gaia-node";
 import { TaskState } from "./gen/gaia/task/v1/task_pb.js";
 import { gaia, sessions, startProxy, startWorker, stored, tasks, until } from "./support.js";
 
@@ -17,6 +17,38 @@ describe("a worker", { concurrency: true }, () => {
     }
     assert.equal(await run(type), null);
     assert.equal(await run(type, new Uint8Array()), null);
+  });
+
+  it("turns a Date into a string, and undefined into null or nothing", async (test) => {
+    const handler: Handler = () => [new Date(0), undefined, { a: undefined }];
+    const { type } = startWorker(test, handler);
+    assert.deepEqual(await run(type), ["1970-01-01T00:00:00.000Z", null, {}]);
+  });
+
+  it("fails a task whose payload has an integer that would be rounded", async (test) => {
+    const { type } = startWorker(test, (job) => job.data);
+    const long = "9007199254740993";
+    const kept = `[1e300, 0.${long}, ${long}.0, ${2 ** 53}, ${2 ** 60}, "\\" ${long}", -0, true]`;
+    const expected = JSON.stringify(JSON.parse(kept));
+    assert.equal(JSON.stringify(await run(type, Buffer.from(kept))), expected);
+    for (const json of [long, `{"a\\\\": -${long}, "b": ""}`]) {
+      await assert.rejects(run(type, Buffer.from(json)), /would round; job.payload/);
+    }
+  });
+
+  it("names the causes of an error", async (test) => {
+    const cause = new Error("connect", { cause: Object.assign(new Error(), { code: "EPIPE" }) });
+    const { type } = startWorker(test, () => Promise.reject(new TypeError("failed", { cause })));
+    await assert.rejects(run(type, null, { maxRetries: 0 }), /TypeError: failed: connect: EPIPE$/);
+  });
+
+  it("joins a character that is split between two writes", async (test) => {
+    const { type } = startWorker(test, (job) => {
+      for (const piece of ["a\ud83d", "", "\udca5\ud83d", "\udca5", "z"]) job.write(piece);
+    });
+    let text = "";
+    for await (const piece of (await gaia.enqueue(type)).output()) text += piece.text;
+    assert.equal(text, "a💥💥z");
   });
 
   it("fails a task at once whose payload or result is not JSON, or too large", async (test) => {
@@ -184,6 +216,8 @@ describe("a worker", { concurrency: true }, () => {
   it("rejects handlers and options that can't work", async () => {
     await assert.rejects(gaia.serve({}), /a function for each task type/);
     await assert.rejects(gaia.serve({ a() {} }, { concurrency: 0 }), /concurrency must be/);
+    // @ts-expect-error: an environment variable is a string
+    await assert.rejects(gaia.serve({ a() {} }, { concurrency: "4" }), /but is '4'/);
     await assert.rejects(gaia.serve({ "a b"() {} }), { code: "INVALID_ARGUMENT" });
   });
 });
