@@ -173,6 +173,22 @@ async def test_a_function_that_is_no_hook_gets_a_message(worker, queue):
 
 
 @both_kinds
+@pytest.mark.parametrize("yields", [0, 2])
+async def test_a_hook_that_does_not_yield_once_is_named(worker, queue, is_async, yields):
+    def plain(job):
+        yield from range(yields)
+
+    async def on_loop(job):
+        for _ in range(yields):
+            yield
+
+    hook = worker.around_attempt(on_loop if is_async else plain)
+    worker.task("grade")(lambda job: None)
+    for outcome in await outcomes(worker, queue):
+        assert f"the hook {hook.__qualname__} must yield exactly once" in outcome
+
+
+@both_kinds
 async def test_a_lifespan_surrounds_the_session_and_sets_variables(worker, queue, is_async):
     threads = []
 

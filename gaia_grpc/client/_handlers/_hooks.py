@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
 from typing import Any, TypeVar
 
@@ -33,15 +33,47 @@ class Hook:
         """Calls the function, and returns a context manager, which is async if the hook is."""
         made = self._function(*arguments)
         if inspect.isgenerator(made):
-            return contextmanager(lambda: made)()
-        if inspect.isasyncgen(made) and self.is_async:
-            return asynccontextmanager(lambda: made)()
-        if not hasattr(made, "__aenter__" if self.is_async else "__enter__"):
+            made = contextmanager(lambda: made)()
+        elif inspect.isasyncgen(made) and self.is_async:
+            made = asynccontextmanager(lambda: made)()
+        elif not hasattr(made, "__aenter__" if self.is_async else "__enter__"):
             raise TypeError(
                 f"the hook {self.name} returned {type(made).__name__}: it must yield once, or "
                 "return a context manager. For an async one, use `async with` and `yield`"
             )
-        return made
+        return _Named(self.name, made)
+
+
+class _Named:
+    """A hook's context manager. It adds the hook's name to contextlib's errors about `yield`."""
+
+    def __init__(self, name: str, manager: Any) -> None:
+        self._name, self._manager = name, manager
+
+    def __enter__(self) -> Any:
+        with self._naming():
+            return self._manager.__enter__()
+
+    def __exit__(self, *error: object) -> Any:
+        with self._naming():
+            return self._manager.__exit__(*error)
+
+    async def __aenter__(self) -> Any:
+        with self._naming():
+            return await self._manager.__aenter__()
+
+    async def __aexit__(self, *error: object) -> Any:
+        with self._naming():
+            return await self._manager.__aexit__(*error)
+
+    @contextmanager
+    def _naming(self) -> Iterator[None]:
+        try:
+            yield
+        except RuntimeError as error:
+            if not str(error).startswith("generator didn't"):
+                raise
+            raise RuntimeError(f"the hook {self._name} must yield exactly once: {error}") from error
 
 
 # A hook may replace the handler's exception, but not suppress it: the task would be completed
