@@ -64,7 +64,8 @@ async def test_a_module_runs_and_finishes_its_task_on_sigterm(cluster1, tmp_path
         await worker.read_until("shouting")
         worker.process.send_signal(signal.SIGTERM)
         assert await worker.finish() == 0
-        assert worker.text == f"own runs myapp.tasks\n{running.READY}\nshouting\nstopped\n"
+        note = "waiting up to 30 s for 1 task; a second Ctrl-C stops the worker now"
+        assert worker.text == f"own runs myapp.tasks\n{running.READY}\nshouting\n{note}\nstopped\n"
         assert (await client.tasks.get(task.task_id)).task.result == b"HELLO"
         health = [each.health async for each in client.sessions.list() if each.name == "own"]
         assert session_pb2.HEALTH_HEALTHY not in health

@@ -23,6 +23,7 @@ from gaia_grpc.cli.output import print_note, printable
 from gaia_grpc.cli.workers.outside_loop import call_before_loop, call_beside_loop
 from gaia_grpc.client import Client, Usage, Worker
 from gaia_grpc.client._handlers._executor import DefaultExecutor
+from gaia_grpc.client.calls._text import counted
 from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.client.worker import GRACE_S
 from gaia_grpc.common.event_loop import new_event_loop
@@ -161,6 +162,7 @@ async def _serve(cluster: str, hire: Callable[[Client], Awaitable[list[Worker]]]
     """Runs the workers until a signal. Handlers may then finish, unless a second one comes."""
     loop = asyncio.get_running_loop()
     running: list[Worker] = []
+    notes: list[asyncio.Task[None]] = []
 
     async def work() -> None:
         async with connect(cluster) as client, asyncio.TaskGroup() as group:
@@ -171,6 +173,7 @@ async def _serve(cluster: str, hire: Callable[[Client], Awaitable[list[Worker]]]
             while not all(worker.session for worker in workers):  # noqa: ASYNC110 - has no event
                 await asyncio.sleep(POLL_INTERVAL_S)
             running.extend(workers)
+            notes.append(asyncio.create_task(_tell_of_grace(workers)))
             print(READY, flush=True)
 
     def stop() -> None:
@@ -180,9 +183,22 @@ async def _serve(cluster: str, hire: Callable[[Client], Awaitable[list[Worker]]]
             worker.request_stop()
 
     working = asyncio.create_task(work())
+    working.add_done_callback(lambda _: [note.cancel() for note in notes])
     with on_stop_signals(lambda: loop.call_soon_threadsafe(stop)), suppress(asyncio.CancelledError):
         await working
     print("stopped", flush=True)
+
+
+async def _tell_of_grace(workers: list[Worker]) -> None:
+    """Waits for the first signal, and notes why busy workers do not stop at once."""
+    await workers[0]._stopping.wait()
+    busy, grace_s = sum(worker.counters.busy for worker in workers), workers[0]._grace
+    if busy and grace_s:
+        with suppress(OSError):  # Ctrl-C also ends the reader of a pipe
+            print_note(
+                f"waiting up to {grace_s:g} s for {counted(busy, 'task')}; "
+                "a second Ctrl-C stops the worker now"
+            )
 
 
 def _find_setup(target: str) -> Callable[..., object]:

@@ -7,5 +7,6 @@ _requests.py      gives an async handler the thread that Django gives a request
 _hooks.py         the hooks around each attempt
 _lifespan.py      the hooks around the worker's life
 _exits.py         keeps `sys.exit` in a handler from ending the worker
+_sentry.py        gives each attempt its own scope in Sentry
 _dead_letters.py  tells the log and Sentry of a dead letter
 """

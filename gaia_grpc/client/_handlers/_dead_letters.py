@@ -7,6 +7,7 @@ import sys
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._handlers._sentry import SENTRY_MODULE
 from gaia_grpc.client.calls._text import counted
 
 LOG = logging.getLogger("gaia_grpc.worker")
@@ -18,7 +19,7 @@ def announce_dead_letter(
     """Sentry drops the log record's event, if it makes one, as a duplicate of the exception."""
     names = {"task_id": task.task_id, "task_type": task.task_type}
     # Since its release 3, Sentry ignores log records by default.
-    if capture := getattr(sys.modules.get("sentry_sdk"), "capture_exception", None):
+    if capture := getattr(sys.modules.get(SENTRY_MODULE), "capture_exception", None):
         try:
             capture(error, tags=names, extras=names)
         except Exception:  # it must not interrupt the report

@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import signal
 
 import pytest
 
@@ -38,6 +39,48 @@ def broken(is_planned: bool) -> None:
 def print_events():
     yield
     print("events", json.dumps(events, default=str))
+"""
+
+SCOPES = """
+from gaia_grpc.app import step
+
+sentry_sdk.add_breadcrumb(message="import")
+if "tag" in os.environ["SET_UP"]:
+    sentry_sdk.set_tag("import", "yes")
+if "hook" in os.environ["SET_UP"]:
+    app.around_attempt(lambda job: sentry_sdk.isolation_scope())
+
+@app.around_attempt
+async def hook(job):
+    sentry_sdk.add_breadcrumb(message="hook")
+    yield
+
+def serve(name: str) -> None:
+    sentry_sdk.add_breadcrumb(message=name)
+    sentry_sdk.set_tag(name, "yes")
+    if name == "good":
+        return sentry_sdk.set_user({"id": "ana"})
+    raise KeyError(name)
+
+app.task("plain")(serve)
+
+@app.task("async")
+async def on_loop(name: str) -> None:
+    serve(name)
+
+@app.task("step")
+async def with_step(name: str) -> None:
+    await step("serve", serve, name)
+"""
+
+BUSY = """
+import threading
+
+def setup(worker):
+    @worker.task
+    def hang(job):
+        print("busy", flush=True)
+        threading.Event().wait()
 """
 
 HANGING = """
@@ -89,6 +132,10 @@ async def stop(worker):
     assert await worker.finish() == 0, worker.text
 
 
+def events_of(worker):
+    return json.loads(worker.text.split("\nevents ")[1].splitlines()[0])
+
+
 @pytest.mark.parametrize("logs", ["", "as events"])
 async def test_sentry_gets_one_event_for_each_dead_letter(cluster1, tmp_path, logs):
     pytest.importorskip("sentry_sdk")
@@ -108,13 +155,51 @@ async def test_sentry_gets_one_event_for_each_dead_letter(cluster1, tmp_path, lo
             expected[task.task.task_id] = error_type
         await stop(worker)
     assert "will be tried again" in worker.text
-    events = json.loads(worker.text.split("\nevents ")[1].splitlines()[0])
+    events = events_of(worker)
     assert sorted(event["tags"]["task_id"] for event in events) == sorted(expected)
     for event in events:
         [exception] = event["exception"]["values"]
         assert (event["level"], event["tags"]["task_type"]) == ("error", "broken")
         assert exception["type"] == expected[event["tags"]["task_id"]]
         assert exception["stacktrace"]["frames"][-1]["function"] == "broken"
+
+
+@pytest.mark.parametrize("set_up", ["", "tag", "tag and hook"])
+async def test_a_sentry_event_has_the_scope_of_its_own_attempt(cluster1, tmp_path, set_up):
+    pytest.importorskip("sentry_sdk")
+    (tmp_path / "tasks.py").write_text(SENTRY + SCOPES)
+    kinds = ["async", "plain", "step"]
+    async with (
+        worker_process(cluster1, "tasks:app", cwd=tmp_path, LOGS="yes", SET_UP=set_up) as worker,
+        cluster1.client() as client,
+    ):
+        for kind in kinds:
+            await client.tasks.run(kind, "good", codec=JSON, timeout=PATIENCE_S)
+            with pytest.raises(TaskFailedError):
+                await client.tasks.run(kind, "bad", codec=JSON, max_retries=0, timeout=PATIENCE_S)
+        await stop(worker)
+    events = events_of(worker)
+    assert sorted(event["tags"]["task_type"] for event in events) == kinds
+    for event in events:
+        assert not event.get("user")
+        assert set(event["tags"]) - {"task_id", "task_type", "import"} == {"bad"}
+        assert ("import" in event["tags"]) == bool(set_up)
+        breadcrumbs = [each for each in event["breadcrumbs"]["values"] if each["type"] != "log"]
+        assert [each["message"] for each in breadcrumbs] == ["hook", "bad"]
+
+
+async def test_the_first_signal_tells_what_a_busy_worker_waits_for(cluster1, tmp_path):
+    (tmp_path / "tasks.py").write_text(BUSY)
+    async with (
+        worker_process(cluster1, "tasks", "--grace", "10m", cwd=tmp_path) as worker,
+        cluster1.client() as client,
+    ):
+        await client.tasks.enqueue("hang")
+        await worker.read_until("busy")
+        worker.process.send_signal(signal.SIGINT)
+        await worker.read_until("waiting up to 600 s for 1 task; a second Ctrl-C stops the worker")
+        await stop(worker)
+    assert worker.text.count("waiting up to") == 1
 
 
 async def test_the_recipe_for_an_http_client_uses_one_connection(cluster1, tmp_path):
@@ -139,6 +224,7 @@ async def test_the_recipe_for_an_http_client_uses_one_connection(cluster1, tmp_p
             assert await client.tasks.run("fetch", url, codec=JSON, timeout=PATIENCE_S) == "hi"
         await stop(worker)
     assert len(connections) == 1
+    assert "waiting up to" not in worker.text
 
 
 async def test_hanging_threads_and_exits_leave_the_worker_usable(cluster1, tmp_path):
