@@ -28,13 +28,25 @@ asyncio_default_fixture_loop_scope = function
 python_files = cases_*.py
 """
 RELOADED = """
+import threading
 from gaia_grpc.app import App
 
 app = App()
 
+@app.lifespan
+def clean_up():
+    yield
+    print("cleaned up", flush=True)
+
+@app.task("hang")
+def hang(_: None) -> None:
+    if {0} == 1:
+        print("busy", flush=True)
+        threading.Event().wait()
+
 @app.task("version")
 def version(_: None) -> int:
-    return {}
+    return {0}
 """
 
 
@@ -79,4 +91,8 @@ def test_the_manuals_command_restarts_a_worker_whose_code_changes(gaia_cluster, 
             assert any(line.startswith("ready") for line in watcher.stdout)
             assert version.enqueue_blocking(None).result_blocking(timeout=PATIENCE_S) == number
             if number == 1:
+                hanging = App().remote("hang", None, None).enqueue_blocking(None)
+                assert "busy\n" in watcher.stdout
                 module.write_text(RELOADED.format(2), encoding="utf-8")
+                assert next(watcher.stdout) == "cleaned up\n"
+        assert hanging.result_blocking(timeout=PATIENCE_S) is None

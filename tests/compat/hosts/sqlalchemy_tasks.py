@@ -3,13 +3,15 @@
 import asyncio
 
 import sqlalchemy
-from recipe import Session, app
+from recipe import Session, app, save
 
 from gaia_grpc.app import step
+from gaia_grpc.client import current_job
 
 
 def query(text: str) -> list[int]:
-    return list(Session.execute(sqlalchemy.text(text)).one())
+    with Session.begin() as session:
+        return list(session.execute(sqlalchemy.text(text)).one())
 
 
 @app.task("plain")
@@ -25,3 +27,21 @@ async def on_loop(text: str) -> list[int]:
 @app.task("step")
 async def with_step(text: str) -> list[int]:
     return await step("query", query, text)
+
+
+@app.task("impatient", timeout=0.5)
+async def impatient(text: str) -> list[int]:
+    return await step("query", query, text)
+
+
+@app.task("retried")
+async def retried(essay: str) -> None:
+    await step("save", save, essay)
+    if current_job().attempt == 1:
+        raise ConnectionError
+
+
+@app.task("create")
+def create(table: str) -> None:
+    with Session.begin() as session:
+        session.execute(sqlalchemy.text(f"create table {table}"))

@@ -32,7 +32,7 @@ def database():
 @pytest.fixture
 def working(cluster1, database, tmp_path):
     @asynccontextmanager
-    async def start(library, max_age=0):
+    async def start(library, max_age=0, has_url=True):
         shutil.copy(Path(__file__).with_name(f"{library}_tasks.py"), tmp_path / "tasks.py")
         save_recipe("SQLAlchemy", tmp_path)
         variables = {
@@ -40,6 +40,8 @@ def working(cluster1, database, tmp_path):
             "DATABASE_PORT": str(database.port),
             "DATABASE_URL": f"postgresql+psycopg://postgres@127.0.0.1:{database.port}/postgres",
         }
+        if not has_url:
+            del variables["DATABASE_URL"]
         arguments = "tasks:app", "--concurrency", "4"
         async with (
             worker_process(cluster1, *arguments, cwd=tmp_path, **variables) as worker,
@@ -78,8 +80,20 @@ async def test_few_connections_serve_many_tasks_and_are_renewed(
             await run(client, kind, retries=1 if max_age else 0)
 
 
-async def test_a_hanging_query_stops_neither_other_handlers_nor_the_exit(working, database):
-    async with working("django") as client:
+@pytest.mark.parametrize("has_url", [True, False], ids=["PostgreSQL", "SQLite"])
+async def test_the_write_of_a_step_survives_a_retry(working, monkeypatch, has_url):
+    monkeypatch.delenv("DATABASE_URL", raising=False)
+    async with working("sqlalchemy", has_url=has_url) as client:
+        await run(client, "create", "essays (essay text)")
+        await asyncio.gather(run(client, "submit", "Ice"), run(client, "retried", "Air", retries=1))
+        assert await run(client, "plain", "select count(*) from essays") == [2]
+
+
+@pytest.mark.parametrize("library", ["django", "sqlalchemy"])
+async def test_a_hanging_query_stops_neither_other_handlers_nor_the_exit(
+    working, database, library
+):
+    async with working(library) as client:
         with pytest.raises(TaskFailedError, match="TimeoutError"):
             await run(client, "impatient", "select pg_sleep(3600)")
         assert await run(client, "async", "select 7") == [7]
