@@ -30,7 +30,7 @@ IDENTIFIERS = """
     ListAuditEventsRequest.target Label.value TaskHeader.value SettingChange.value Schedule.cron
     Schedule.time_zone RegisterSessionRequest.name Limit.name DeleteLimitRequest.name
     SetSchedulePausedRequest.name TriggerScheduleRequest.name DeleteScheduleRequest.name
-    PutOwnClassRequest.add_names TypedName.name LmsRegistration
+    PutOwnClassRequest.add_names TypedName.name LmsRegistration IssueCredentialRequest.label
 """
 """Programs compare, parse or look up these, so a changed text would mean something else."""
 GRADED = """
@@ -77,7 +77,7 @@ def test_each_text_is_cleaned_or_an_id_or_listed():
 
 def test_no_prose_of_any_request_is_rejected():
     found = [(kind, path, rule) for kind, path, rule in TEXTS if isinstance(rule, Prose)]
-    assert len(found) >= 19
+    assert len(found) >= 18
     for kind, (*parents, field), rule in found:
         part = request = kind()
         for each in parents:

@@ -712,7 +712,7 @@ class SignInRequest(_message.Message):
     token_sha256: _builtins.bytes
     """SHA-256 of the token, 32 bytes. The caller makes the token, so a retry is safe."""
     request_id: _builtins.str
-    """Makes a retry safe: the first outcome is kept for 15 minutes. Use a new UUID per request. With the nonce of a sign-in here,
+    """Makes a retry safe: the first outcome is kept for 15 minutes. With the nonce of a sign-in here,
     its replay fails, since it brings another token.
     """
     def __init__(
