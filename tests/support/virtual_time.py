@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import functools
 import math
 import selectors
@@ -11,6 +12,7 @@ from typing import Any, TypeVar
 
 import pytest
 
+from gaia_grpc.client._typed import _step
 from gaia_grpc.node.stream import log as stream_log
 
 _T = TypeVar("_T")
@@ -70,8 +72,19 @@ class ImmediateDisk:
         return True
 
 
+def _without_thread(function: Callable[[Any], _T], argument: object, *, name: str) -> Any:
+    """Replaces `in_thread`. The clock would jump while a real thread works."""
+    context = contextvars.copy_context()
+
+    async def call() -> _T:
+        await asyncio.sleep(0)
+        return context.run(function, argument)
+
+    return call()
+
+
 def in_virtual_time(test: Callable[..., Coroutine[Any, Any, None]]) -> Callable[..., None]:
-    """Runs an async test on a loop of its own, and replicas without threads."""
+    """Runs an async test on a loop of its own, and replicas and steps without threads."""
 
     @functools.wraps(test)
     def run(*arguments: Any, **options: Any) -> None:
@@ -80,6 +93,7 @@ def in_virtual_time(test: Callable[..., Coroutine[Any, Any, None]]) -> Callable[
             asyncio.Runner(loop_factory=VirtualLoop) as runner,
         ):
             patch.setattr(stream_log, "DiskThread", ImmediateDisk)
+            patch.setattr(_step, "in_thread", _without_thread)
             runner.run(test(*arguments, **options))
 
     return run
