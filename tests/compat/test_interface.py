@@ -15,6 +15,7 @@ import pytest
 
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.http2.choice import AUTO, GRPCIO
+from gaia_grpc.services.registry import METHODS
 from gaia_grpc.state.base.setting_table import ORDERED_PAIRS
 from gaia_grpc.state.base.settings import BY_NAME, parse_setting
 from tests.compat.calls import differences
@@ -22,6 +23,7 @@ from tests.compat.interface import commands, load, service_config
 from tests.compat.releases import WITH_DEVICES
 
 RELEASES = sorted(Path(__file__).parent.glob("*/interface.json"))
+WITH_SHORT_DEADLINES = ("0.5.0", "0.6.0", "0.7.0", "0.8.0")
 WIDTH = {"int": 0, "float": 1, "Path": 2, "str": 2}
 """A type of a higher number takes every value of a lower one."""
 
@@ -162,7 +164,11 @@ def test_no_released_settings_exclude_each_other_now(released: dict[str, Any]) -
 
 @pytest.mark.parametrize("release", WITH_DEVICES)
 def test_a_client_can_keep_its_copy_of_a_released_service_config(release):
-    """Each call that the copy retries is still safe to retry, and its deadlines still suffice."""
+    """Each call that the copy retries is still safe to retry, and its deadlines still suffice.
+
+    Up to 0.8.0, large messages got too little time for a slow line. So such a deadline may be
+    longer now, but not because the peer has begun to wait, or to do an operator's long work.
+    """
 
     def seconds(entry):
         return float((entry["timeout"] or "inf").removesuffix("s"))
@@ -171,4 +177,6 @@ def test_a_client_can_keep_its_copy_of_a_released_service_config(release):
     now = service_config()
     for path, then in released["service_config"].items():
         assert now[path]["retried"] or not then["retried"], path
-        assert seconds(now[path]) <= seconds(then), path
+        method = METHODS[path]
+        is_corrected = release in WITH_SHORT_DEADLINES and method.roles and not method.waits
+        assert is_corrected or seconds(now[path]) <= seconds(then), path
