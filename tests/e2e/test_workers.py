@@ -301,7 +301,9 @@ async def test_a_task_that_is_called_off_interrupts_its_handler_at_once(cluster3
         assert states == {task_pb2.TASK_STATE_CANCELLED}
 
 
-async def test_foreign_text_reaches_the_cluster_whatever_characters_it_has(cluster3):
+async def test_foreign_text_reaches_the_cluster_whatever_characters_it_has(cluster3, caplog):
+    # pytest-xdist can't send a report whose captured log has a lone surrogate.
+    caplog.set_level("CRITICAL", "gaia_grpc.worker")
     every_character = "".join(map(chr, [*range(0x100), 0x2028, 0xDC80]))
     async with cluster3.client() as client:
         worker = Worker(client, name="colourful")
