@@ -1,4 +1,4 @@
-"""Where a worker's handlers run, and what surrounds them.
+"""Threads, hooks and error reporting for the handlers of a worker.
 
 _threads.py       the threads of plain handlers and steps
 _executor.py      such threads for `asyncio.to_thread`
