@@ -42,13 +42,12 @@ class TaskSections:
         return snapshot_pb2.TaskCounters(
             last_number=store.last_number,
             last_token=store.last_token,
-            finished_due_ms=store.expiry.finished.due_ms,
-            policy_due_ms=store.expiry.finished.policy_due_ms,
             last_turn=store.lines.last_turn,
             deletion_index=store.deletion_index,
             usage_total=store.metering.total.message(),
             evictions=store.memory.evictions.records(),
             **store.totals.by_field(),
+            **store.expiry.finished.counters(),
         ).SerializeToString(deterministic=True)
 
     def _load_counters(self, record: bytes) -> None:
@@ -61,7 +60,7 @@ class TaskSections:
         store.memory.evictions.restore(counters.evictions)
         store.lines.last_turn = counters.last_turn
         store.metering.total = amount_of(counters.usage_total)
-        store.expiry.finished.set_due(counters.finished_due_ms, counters.policy_due_ms)
+        store.expiry.finished.restore(counters)
         store.changes.restored()
 
     def _load(self, record: bytes) -> None:

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import random
 from typing import Any
 
 import pytest
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.state.tasks import retention
 from gaia_grpc.state.tasks.memory import DROPS_PER_FINISH
 from tests.state.harness import Log
-from tests.state.snapshot_checks import check_equal, restored, whole
+from tests.state.snapshot_checks import check_equal, check_frozen, restored, whole
 
 
 def keep(log: Log, task_type: str, seconds: int) -> None:
@@ -109,6 +111,60 @@ def test_a_task_that_finishes_again_and_again_leaves_no_trail() -> None:
     store = log.tasks()._store
     assert len(store.expiry.finished) < 1_100
     check_equal(log.machine, restored(whole(log.machine)))
+
+
+def churn(seed: int, level: int = retention.STEPWISE_CHECK_LEVEL) -> tuple[Log, list[list[str]]]:
+    """Evicts, requeues and expires tasks of three retentions; returns those left at each step."""
+    log = Log(("task.max_finished", "12"), ("task.retention", "9s"), level=level)
+    keep(log, "short", 2)
+    keep(log, "long", 20)
+    draw, left = random.Random(seed), [[finish(log)]]
+    for step in range(150):
+        if left[-1] and draw.random() < 0.2:
+            log.do(requeue_task={"task_id": (task_id := draw.choice(left[-1]))})
+            log.do(cancel_task={"task_id": task_id})
+        else:
+            finish(log, draw.choice(["short", "long", "plain", "plain"]))
+        if step == 100:
+            log.do(update_settings={"changes": [{"name": "task.retention", "value": "3s"}]})
+        # Whole seconds, because stale entries decide when a sweep runs within a second.
+        log.advance(draw.choice([0] * 12 + [1_000, 2_000]))
+        left.append(retained(log))
+    log.advance(21_000)
+    return log, [*left, retained(log)]
+
+
+@pytest.mark.parametrize("seed", range(2))
+def test_a_check_in_steps_keeps_the_same_tasks_and_survives_each_restore(monkeypatch, seed):
+    monkeypatch.setattr(retention, "STALE_AT_LEAST", 2)
+    monkeypatch.setattr(retention, "CHECKS_PER_FINISH", 3)
+    log, left = churn(seed)
+    assert left == churn(seed, retention.STEPWISE_CHECK_LEVEL - 1)[1]
+    assert left[-1] == []
+    first, second, running = Log(found=False), Log(found=False), set()
+    for entry in log.entries:
+        assert first.apply_raw(*entry) == second.apply_raw(*entry)
+        content = whole(first.machine)
+        assert whole(second.machine) == content
+        second.machine = restored(content)
+        running |= {
+            name for name, n in first.tasks()._store.expiry.finished.counters().items() if n
+        }
+    assert running >= {"unchecked_finished", "unchecked_by_policy"}
+    assert check_frozen(log.entries, 50, lambda: 3)
+
+
+def test_the_stale_entries_from_before_an_upgrade_go_in_steps() -> None:
+    log = Log(("task.max_finished", "10"), level=retention.STEPWISE_CHECK_LEVEL - 1)
+    for _ in range(retention.STALE_AT_LEAST):
+        finish(log)
+    log.do(raise_feature_level={"level": retention.STEPWISE_CHECK_LEVEL})
+    entries = log.tasks()._store.expiry.finished
+    for _ in range(200):
+        before = len(entries)
+        finish(log)
+        assert before - len(entries) < retention.CHECKS_PER_FINISH
+    assert len(entries) < 100
 
 
 def test_a_requeued_task_is_not_dropped_by_its_former_end() -> None:

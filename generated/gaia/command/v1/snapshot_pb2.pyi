@@ -993,6 +993,8 @@ class TaskCounters(_message.Message):
     USAGE_TOTAL_FIELD_NUMBER: _builtins.int
     DELETION_INDEX_FIELD_NUMBER: _builtins.int
     EVICTIONS_FIELD_NUMBER: _builtins.int
+    UNCHECKED_FINISHED_FIELD_NUMBER: _builtins.int
+    UNCHECKED_BY_POLICY_FIELD_NUMBER: _builtins.int
     last_number: _builtins.int
     """Number of the newest task."""
     last_token: _builtins.int
@@ -1017,6 +1019,12 @@ class TaskCounters(_message.Message):
     """Newest turn in a line."""
     deletion_index: _builtins.int
     """Index of the last command that deleted tasks."""
+    unchecked_finished: _builtins.int
+    """How many of the last entries of `finished_tasks` the running check for stale ones has still to
+    examine. From feature level 29.
+    """
+    unchecked_by_policy: _builtins.int
+    """The same of `finished_by_policy`."""
     @_builtins.property
     def usage_total(self) -> _common_pb2.Usage:
         """Usage of all attempts that ever ended; absent if 0."""
@@ -1042,10 +1050,12 @@ class TaskCounters(_message.Message):
         usage_total: _common_pb2.Usage | None = ...,
         deletion_index: _builtins.int = ...,
         evictions: _abc.Iterable[Global___EvictionRecord] | None = ...,
+        unchecked_finished: _builtins.int = ...,
+        unchecked_by_policy: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage_total", b"usage_total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "deletion_index", b"deletion_index", "enqueued_total", b"enqueued_total", "evictions", b"evictions", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "usage_total", b"usage_total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "deletion_index", b"deletion_index", "enqueued_total", b"enqueued_total", "evictions", b"evictions", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "unchecked_by_policy", b"unchecked_by_policy", "unchecked_finished", b"unchecked_finished", "usage_total", b"usage_total"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

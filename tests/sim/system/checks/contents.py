@@ -64,6 +64,7 @@ NORMAL_FORMS = {
     "Timeline._due": bool,
     "TimelineHistory._ends": set,
     "FinishedTasks._heap": sorted,
+    "FinishedTasks._unchecked": sorted,
     "RequestTable._scopes": lambda own: {
         at: own._kept[number] for at, number in own._numbers.items()
     },

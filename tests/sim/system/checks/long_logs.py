@@ -25,6 +25,7 @@ STEPS, LOADS = 160, 5
 TURNS = 5
 """So many seeds in a row take a snapshot after each entry of the rare logs."""
 SMALL_BOUNDS = {
+    "tasks.retention.STALE_AT_LEAST": 16,
     "alerts.log.EVENTS_PER_RECORD": 2,
     "base.work.ENTRY_US": 400,
     "base.work.FRESH_US": 100,

@@ -59,6 +59,16 @@ def attempts():
     return log
 
 
+def evictions():
+    log = Log(("task.max_finished", "3"), ("task.retention", "30s"))
+    log.do(put_task_policy={"task_type": "a", "retention": {"seconds": 20}})
+    for task_type in "ab" * 13:
+        log.now_ms += 7
+        log.do(cancel_task={"task_id": log.enqueue(task_type)})
+    log.advance(MINUTE)
+    return log
+
+
 def flows():
     log = Log()
     session, root = _worker(log, "w"), log.enqueue("root")
@@ -269,6 +279,6 @@ def late_metrics():
 
 
 RARE_LOGS = (
-    *(attempts, flows, limits, calls, schedules),
+    *(attempts, evictions, flows, limits, calls, schedules),
     *(clocks, rosters, homework, lessons, listing, late_metrics),
 )
