@@ -33,6 +33,8 @@ markers = ["slow", "alerts"]
 TESTS = """
 import pytest
 def test_quick(): pass
+
+
 @pytest.mark.slow
 @pytest.mark.alerts
 def test_marked(): pass
@@ -66,6 +68,9 @@ def make_clone(folder, needed, setup, venv_python=""):
         "Makefile": f"setup setup-quick setup-scenarios:\n\t@echo $@ >> setups; {setup}\n",
         ".venv/bin/python": f"#!/bin/sh\n{venv_python}\n",
         "tests/test_some.py": TESTS,
+        "tests/test_quick.py": "def test_quick(): pass",
+        "tests/e2e/test_new.py": "def test_in_folder(): pass",
+        "tests/slow.txt": "# A comment.\n\ne2e\n",
     }
     write(folder, files)
     (folder / ".venv/bin/python").chmod(0o755)
@@ -109,6 +114,12 @@ def test_a_set_up_that_does_not_help_is_tried_once(tmp_path, setup, cause):
         ("", "-malerts", True),
         ("", "tests/test_some.py", True),
         ("tests", "", True),
+        ("", "tests/test_some.py::test_quick -x", False),
+        ("", "tests/test_quick.py -k quick", False),
+        ("tests", "test_quick.py", False),
+        ("", "tests/test_some.py::test_marked", True),
+        ("", "tests/e2e/test_new.py::test_in_folder", True),
+        ("", "tests/test_quick.py tests/e2e", True),
     ],
 )
 def test_only_a_run_that_may_have_slow_tests_installs_all_tools(
@@ -135,6 +146,14 @@ def test_a_category_installs_no_browser_tools(tmp_path, arguments, target):
     make_clone(tmp_path, "absent", "true", "exit 7")
     assert run_pytest(tmp_path, *arguments).returncode == 7
     assert (tmp_path / "setups").read_text() == f"{target}\n"
+
+
+def test_a_named_quick_test_needs_the_second_transport(tmp_path):
+    make_clone(tmp_path, "pytest", "true", "exit 7")
+    project = tmp_path / "pyproject.toml"
+    project.write_text(project.read_text().replace("nghttp2 = []", 'nghttp2 = ["absent"]'))
+    assert run_pytest(tmp_path, "tests/test_quick.py").returncode == 7
+    assert (tmp_path / "setups").read_text() == "setup-quick\n"
 
 
 @pytest.mark.parametrize("has_pytest", [True, False])
@@ -175,6 +194,7 @@ def suite(tmp_path):
         .replace("parents[1]", "parent"),
         "tests/test_some.py": TESTS,
         "tests/e2e/test_new.py": "def test_in_folder(): pass",
+        "tests/slow.txt": "e2e\n",
     }
     write(tmp_path, files)
     return tmp_path

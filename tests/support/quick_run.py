@@ -15,21 +15,10 @@ import pytest
 
 TESTS = Path(__file__).resolve().parents[1]
 SLOW = frozenset(
-    TESTS / name
-    for name in (
-        "benchmarks", "chaos", "classroom", "cli", "client", "compat", "cost", "deploy", "e2e",
-        "evaluation", "grading", "http2", "limits", "mutants", "node", "report", "rosters",
-        "server", "services/streams", "services/two_worlds", "sim", "state/detector",
-        "systemd", "testing", "web", "year", "services/test_batches.py",
-        "storage/test_sealed_file.py", "test_recovery.py",
-        # These read the whole source or manual, or need more than the extra `test`.
-        "contract/test_architecture.py", "contract/test_code_map.py",
-        "contract/test_environment.py", "contract/test_pages.py", "contract/test_reference.py",
-        "contract/test_scenarios.py", "services/test_calls_without_grpc.py",
-        "services/test_audit_of_answers.py", "state/lessons/test_random_weeks.py",
-        "services/test_service_config.py",
-    )
-)  # fmt: skip
+    TESTS / line
+    for line in (TESTS / "slow.txt").read_text().splitlines()
+    if line and not line.startswith("#")
+)
 """All tests in these folders and files are slow, without a marker of their own."""
 LONGEST = (
     "tests/systemd/",
