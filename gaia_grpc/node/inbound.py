@@ -22,6 +22,7 @@ from gaia_grpc.raft.messages import Envelope
 from gaia_grpc.raft.types import NO_NODE, EntryKind, Index, NodeId, SnapshotMeta, Term
 from gaia_grpc.storage.directory import DataDirectory
 from gaia_grpc.transport.api import (
+    NO_CLUSTER_YET,
     ForwardedCall,
     ForwardedOutcome,
     Founding,
@@ -74,7 +75,7 @@ class Inbound:
             )
         if self.joiner is not None:
             return self.joiner.accepts(hello)
-        return f"{self._node_id} is not part of a cluster yet"
+        return f"{self._node_id} {NO_CLUSTER_YET}"
 
     def on_hello(self, hello: Hello) -> None:
         if self.peer is not None and self.peer.membership.note(hello):

@@ -17,6 +17,9 @@ from typing import Protocol
 from gaia_grpc.raft.messages import Envelope
 from gaia_grpc.raft.types import NO_NODE, Entry, Index, NodeId, SnapshotMeta, Term
 
+NO_CLUSTER_YET = "is not part of a cluster yet"
+"""The end of the refusal of a peer that has not founded its cluster yet."""
+
 
 @dataclass(frozen=True, slots=True)
 class Hello:

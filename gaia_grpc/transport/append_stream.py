@@ -28,6 +28,7 @@ from gaia_grpc.transport.links import (
     accepted,
     end_call,
     log,
+    log_refusal,
     pause,
 )
 from gaia_grpc.transport.options import TransportOptions
@@ -186,4 +187,4 @@ class AppendStream:
         self._counters.refused += 1
         if details != self._refusal:
             self._refusal = details
-            log.warning("peer refuses our log entries", peer=self._peer, reason=details)
+            log_refusal("peer refuses our log entries", self._peer, details, self._counters)

@@ -41,7 +41,7 @@ from gaia_grpc.transport.api import (
 from gaia_grpc.transport.append_stream import AppendStream
 from gaia_grpc.transport.channels import PeerChannels, PeerSecurity
 from gaia_grpc.transport.forward_stream import ForwardStream
-from gaia_grpc.transport.links import Counters, TaskSet, log
+from gaia_grpc.transport.links import Counters, TaskSet, log, log_refusal
 from gaia_grpc.transport.options import TransportOptions, for_snapshots
 from gaia_grpc.transport.servicer import RaftServicer
 from gaia_grpc.transport.snapshot_outbox import SnapshotOutbox
@@ -328,7 +328,7 @@ class GrpcTransport:
         details = error.details() or ""
         if link.refusal != details:
             link.refusal = details
-            log.warning("peer refuses us", peer=peer, reason=details)
+            log_refusal("peer refuses us", peer, details, link.counters)
 
     async def forward(
         self, peer: NodeId, call: ForwardedCall, timeout_s: float

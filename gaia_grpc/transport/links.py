@@ -19,7 +19,7 @@ from grpc_status import rpc_status
 from gaia_grpc.errors import IdentityRefusedError
 from gaia_grpc.raft.messages import AppendRequest, AppendResponse
 from gaia_grpc.raft.types import NodeId, Term
-from gaia_grpc.transport.api import Hello, InboundHandler, PeerStats
+from gaia_grpc.transport.api import NO_CLUSTER_YET, Hello, InboundHandler, PeerStats
 from gaia_grpc.transport.options import TransportOptions
 from gaia_grpc.transport.wire import hello_from_proto, hello_to_proto
 
@@ -235,6 +235,12 @@ def _parsed_hello(data: bytes) -> pb.Hello:
         return pb.Hello.FromString(data)
     except DecodeError as error:
         raise IdentityRefusedError("a peer introduced itself in bytes that are no Hello") from error
+
+
+def log_refusal(event: str, peer: NodeId, reason: str, counters: Counters) -> None:
+    """Logs that a peer has refused us. It is no warning if we only called it too early."""
+    is_early = reason.endswith(NO_CLUSTER_YET) and not counters.received
+    (log.info if is_early else log.warning)(event, peer=peer, reason=reason)
 
 
 def reason_of(error: grpc.aio.AioRpcError) -> str:

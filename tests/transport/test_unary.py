@@ -25,7 +25,7 @@ from gaia_grpc.raft.messages import (
     VoteResponse,
 )
 from gaia_grpc.raft.types import Index, NodeId, Term
-from gaia_grpc.transport.api import ForwardedCall, IdentifyRequest
+from gaia_grpc.transport.api import NO_CLUSTER_YET, ForwardedCall, IdentifyRequest
 from gaia_grpc.transport.wire import hello_to_proto
 from tests.transport.peers import WAIT_S, Cluster, Peer, options_with
 
@@ -159,6 +159,20 @@ async def test_who_does_not_fit_is_refused_everywhere_and_logged_once(
     assert b.transport is not None
     assert b.transport.stats()[A].refused >= 9
     assert a.transport.stats()[B].refused >= 6
+
+
+@pytest.mark.parametrize(
+    ("reason", "level"), [(f"b {NO_CLUSTER_YET}", "info"), ("a is not a member", "warning")]
+)
+async def test_only_the_refusal_of_a_peer_that_still_starts_is_no_warning(
+    cluster: Cluster, monkeypatch: pytest.MonkeyPatch, reason: str, level: str
+) -> None:
+    a, b = await cluster(2)
+    monkeypatch.setattr(b.recorder, "accepts", lambda hello: reason)
+    with capture_logs() as logs:
+        a.append("b")
+        await a.recorder.until(partial(broke_more_often, a, 0))
+    assert [each["log_level"] for each in logs if "refuses our" in each["event"]] == [level]
 
 
 async def test_a_refusal_carries_the_reason(cluster: Cluster) -> None:
