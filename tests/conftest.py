@@ -57,12 +57,20 @@ def grpc_addr(grpc_server):
     return grpc_server.address(grpc_server.follower())
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption(
+        "--cover-peers",
+        action="store_true",
+        help="under `make coverage`, also count the lines that peers and other child processes run",
+    )
+
+
 def pytest_configure(config: pytest.Config) -> None:
     for line in WARNING_FILTERS:
         config.addinivalue_line("filterwarnings", line)
     # Counts covered lines in the processes of the tests only: peers would take twice as long.
     starts_workers = config.getoption("numprocesses", None) and not hasattr(config, "workerinput")
-    if not starts_workers:
+    if not starts_workers and not config.option.cover_peers:
         os.environ.pop(COUNT_IN_CHILDREN, None)
     if hasattr(config, "workerinput") and os.environ.get("CI"):
         # Linux shares the cores among sessions, and each peer has one. So all workers and their

@@ -2,8 +2,8 @@
 
 Imports are most of a peer's start, and the suite starts a great many. Each is still a process of
 its own that runs `gaia serve`. Each set of variables for the interpreter gets a server of its own.
-A peer with another program or in a namespace starts the usual way, and so do all with GAIA_LONG=1
-and in the folders of `USUAL_START`.
+A peer with another program or in a namespace starts the usual way, and so do all with GAIA_LONG=1,
+with `--cover-peers`, and in the folders of `USUAL_START`.
 """
 
 from __future__ import annotations
@@ -146,8 +146,10 @@ def fork_servers(pytestconfig):
 
 @pytest.fixture(scope="module", autouse=not os.environ.get("GAIA_LONG"))
 def forked_peers(request, fork_servers):
+    counts_lines = request.config.getoption("cover_peers", False)
+
     def start(command, *, env, stdout, **options):
-        may_fork = request.path.parent.name not in USUAL_START
+        may_fork = request.path.parent.name not in USUAL_START and not counts_lines
         fork = fork_servers.fork(command, env, stdout.name) if may_fork else None
         return fork or subprocess.Popen(command, env=env, stdout=stdout, **options)
 
