@@ -166,11 +166,13 @@ def serve(
 
 
 def _run_peer(flags: Mapping[str, object], config_file: Path | None) -> int:
+    from gaia_grpc.common.stacks import print_stacks_on_signal
     from gaia_grpc.config import load_peer_config
     from gaia_grpc.config.loading import given_options
     from gaia_grpc.config.saved import DATA_DIR
     from gaia_grpc.server.process import run
 
+    print_stacks_on_signal()
     given = given_options(flags, config_file=config_file)
     if given.get("join_token") and not given.get("engine"):
         from gaia_grpc.cli.secure.joining import join as join_cluster

@@ -1,10 +1,12 @@
 """All that tests of an app need: real clusters, simulated students, and checks for leaks.
 
-plugin.py       pytest fixtures, and the peers' logs in the report of a failed test
+plugin.py       pytest fixtures and hooks
+_failures.py    the peers' logs and stacks in the report of a failed test; keeps its clusters
 _apps.py        points each `App` at the test's cluster, and runs its worker
 cluster.py      `Cluster`: starts peers, kills, pauses and restarts them
 aio.py          an older path of its `AsyncCluster`
 observed.py     the part of `Cluster` that reads, waits and compares
+_diagnosis.py   says why a cluster has no leader, and collects its peers' stacks
 process.py      one peer as a child process, and free ports
 web_process.py  `gaia web` as a child process, and alerts from its socket
 probe.py        blocking calls to single peers

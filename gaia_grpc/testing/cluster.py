@@ -20,7 +20,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
@@ -35,6 +35,7 @@ from gaia_grpc.testing.process import (
     PATIENCE_S,
     PROGRAM,
     PeerProcess,
+    ServerProcess,
     free_ports,
     peer_environment,
 )
@@ -44,6 +45,8 @@ STOP_TIMEOUT_S = 15.0
 
 LIVE: set[Cluster] = set()
 """Running clusters. If a test fails, the report shows their logs."""
+ERROR_HOOKS: list[Callable[[Cluster, BaseException], None]] = []
+"""Are called before an exception stops a cluster, in its start or in its `with` block."""
 
 
 class Cluster(ObservedCluster):
@@ -98,7 +101,7 @@ class Cluster(ObservedCluster):
         other ports.
 
         Raises:
-            StartupError: a peer ended, or time is up. The text has the peers' logs.
+            StartupError: a peer ended, or time is up. The text has the reason and the peers' logs.
         """
         if self._root is not None:
             raise ConfigError("the cluster was started already")
@@ -114,20 +117,31 @@ class Cluster(ObservedCluster):
                 self.wait_ready(timeout)
                 while len(self._peers) < self._count:
                     self.join(f"n{len(self._peers) + 1}", timeout)
-            except StartupError:
+            except StartupError as error:
                 clash = any("in use" in peer.log() for peer in self._peers.values())
                 if clash and attempt < START_ATTEMPTS:
                     self._remove()
                     continue
-                text = self.logs()
-                self._remove()
-                raise StartupError(f"the cluster did not start\n{text}") from None
-            except BaseException:  # such as a test's time limit or Ctrl-C: leave nothing behind
-                self._remove()
+                text = f"the cluster did not start: {error.message}\n{self.logs()}"
+                self._abort_start(error)
+                raise StartupError(text) from None
+            except BaseException as error:  # such as a test's time limit or Ctrl-C
+                self._abort_start(error)
                 raise
             self.start_seconds = time.monotonic() - began
             return self
         raise StartupError("no free ports were found")
+
+    def _abort_start(self, error: BaseException) -> None:
+        try:
+            self._call_error_hooks(error)
+        finally:
+            self._remove()
+
+    def _call_error_hooks(self, error: BaseException | None) -> None:
+        if error is not None and not isinstance(error, KeyboardInterrupt | GeneratorExit):
+            for hook in ERROR_HOOKS:
+                hook(self, error)
 
     def _prepare(self) -> None:
         self._root = Path(tempfile.mkdtemp(prefix="gaia-test-"))
@@ -219,6 +233,16 @@ class Cluster(ObservedCluster):
         self._root = None
         self._peers = {}
 
+    def _give_up(self) -> tuple[Path, list[ServerProcess]]:
+        """Returns the directory and the processes, which `stop` then leaves alone."""
+        if self._root is None:
+            raise ConfigError("the cluster is not started")
+        root, processes = self._root, list[ServerProcess](self._peers.values())
+        LIVE.discard(self)
+        self._root = None
+        self._peers = {}
+        return root, processes
+
     def __enter__(self) -> Self:
         return self.start(PATIENCE_S)
 
@@ -228,7 +252,10 @@ class Cluster(ObservedCluster):
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        self.stop()
+        try:
+            self._call_error_hooks(error)
+        finally:
+            self.stop()
 
     async def __aenter__(self) -> Self:
         await self.aio.start()
@@ -240,7 +267,7 @@ class Cluster(ObservedCluster):
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        await self.aio.stop()
+        await asyncio.to_thread(self.__exit__, kind, error, trace)
 
     # --- faults ----------------------------------------------------------------------------------
 

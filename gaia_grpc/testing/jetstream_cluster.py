@@ -8,7 +8,7 @@ from typing import Any
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing.cluster import Cluster
 from gaia_grpc.testing.nats_servers import NatsServers
-from gaia_grpc.testing.process import free_ports
+from gaia_grpc.testing.process import ServerProcess, free_ports
 
 
 class JetStreamCluster(Cluster):
@@ -50,6 +50,13 @@ class JetStreamCluster(Cluster):
 
     def _log_options(self, node_id: str) -> list[str]:
         return ["--engine", self.nats.url, "--cell", self.cell]
+
+    def _give_up(self) -> tuple[Path, list[ServerProcess]]:
+        root, processes = super()._give_up()
+        if self._owns_nats and self._nats is not None:
+            processes += self._nats.servers.values()
+            self._nats = None
+        return root, processes
 
     def _remove(self) -> None:
         if self._owns_nats and self._nats is not None:

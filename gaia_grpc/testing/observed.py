@@ -12,6 +12,7 @@ from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, StartupError
+from gaia_grpc.testing._diagnosis import collect_stacks, describe_peers
 from gaia_grpc.testing.authority import SharedAuthority
 from gaia_grpc.testing.probe import Probe
 from gaia_grpc.testing.process import PeerProcess
@@ -67,6 +68,10 @@ class ObservedCluster:
             for peer in self._peers.values()
         )
 
+    def stacks(self) -> str:
+        """Returns the stacks of the threads and asyncio tasks of every running peer, for people."""
+        return collect_stacks(self._peers.values())
+
     @property
     def credentials(self) -> str:
         """Path of a credentials file; empty if the cluster is open."""
@@ -110,10 +115,12 @@ class ObservedCluster:
         """Waits until all running peers accept writes under one leader; returns its node id.
 
         Raises:
-            StartupError: a peer has ended meanwhile, or time is up.
+            StartupError: a peer has ended meanwhile, or time is up. Then the text has the state of
+                each peer.
         """
         deadline = time.monotonic() + timeout
         expected = [node_id for node_id, peer in self._peers.items() if peer.answering]
+        statuses: dict[str, cluster_pb2.GetStatusResponse] = {}
         while time.monotonic() < deadline:
             for node_id in expected:
                 peer = self._peers[node_id]
@@ -132,21 +139,24 @@ class ObservedCluster:
             if ready and agree and leaders & set(expected):
                 return max(leaders)
             time.sleep(POLL_S)
-        raise StartupError(f"no leader that all peers follow within {timeout:g} s")
+        states = describe_peers(self._peers.values(), statuses)
+        raise StartupError(f"no leader that all peers follow within {timeout:g} s\n{states}")
 
     def leader(self, timeout: float = 10.0) -> str:
         """Returns the node id of the leader with the highest term that accepts writes."""
         deadline = time.monotonic() + timeout
         while True:
+            statuses = self.statuses()
             leading = [
                 (status.term, node_id)
-                for node_id, status in self.statuses().items()
+                for node_id, status in statuses.items()
                 if status.leader_id == node_id and status.writable
             ]
             if leading:
                 return max(leading)[1]
             if time.monotonic() >= deadline:
-                raise TimeoutError(f"no leader within {timeout:g} s\n{self.logs()}")
+                states = describe_peers(self._peers.values(), statuses)
+                raise TimeoutError(f"no leader within {timeout:g} s\n{states}\n{self.logs()}")
             time.sleep(POLL_S)
 
     def follower(self, timeout: float = 10.0) -> str:

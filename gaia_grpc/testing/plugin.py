@@ -2,8 +2,11 @@
 
 The tests of a module share `cluster1`, `cluster3` and `cluster5`. Before each test, all killed or
 paused peers run again. `gaia_cluster` starts clusters with your own settings for one test, and
-`gaia_module_cluster` for one module. If a test fails, the report shows the end of every peer's log.
-A test with the fixture `no_leaks` fails if it leaves something behind.
+`gaia_module_cluster` for one module. A test with the fixture `no_leaks` fails if it leaves
+something behind.
+
+If a test fails, the report shows each peer's stacks and the end of its log. With
+`--gaia-keep-cluster`, the run stops there and leaves the test's clusters running.
 
 An `App` without addresses of its own calls the test's first cluster, unless the test sets
 GAIA_CLUSTER itself. `gaia_worker` runs its tasks.
@@ -14,7 +17,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 from collections.abc import Callable, Generator, Iterable, Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from functools import partial, wraps
 from typing import Any
 
@@ -24,7 +27,8 @@ from gaia_grpc.app import App
 from gaia_grpc.client import Worker
 from gaia_grpc.client._typed._caller import Caller
 from gaia_grpc.testing._apps import Apps
-from gaia_grpc.testing.cluster import LIVE, Cluster
+from gaia_grpc.testing._failures import KEEP_OPTION, KEPT, Failures
+from gaia_grpc.testing.cluster import ERROR_HOOKS, LIVE, Cluster
 from gaia_grpc.testing.leaks import NoLeaks
 from gaia_grpc.testing.process import PATIENCE_S
 
@@ -32,6 +36,8 @@ MakeCluster = Callable[..., Cluster]
 
 _APPS = Apps()
 Caller.redirect = _APPS.redirect
+_FAILURES = Failures()
+ERROR_HOOKS.append(_FAILURES.examine)
 _STARTED_BY_TEST: list[Cluster] = []
 _STARTED_BY_MODULE: list[Cluster] = []
 _START_DEFAULT = pytest.StashKey[Callable[[], Cluster]]()
@@ -151,6 +157,23 @@ def no_leaks(request: pytest.FixtureRequest) -> None:
         request.node.obj = run
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    """Adds the option that keeps the clusters of a failed test."""
+    with suppress(ValueError):  # a conftest.py that imports these hooks adds it again
+        parser.getgroup("gaia").addoption(
+            KEEP_OPTION,
+            action="store_true",
+            help="stop at the first failed test, and leave its clusters running",
+        )
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """A run that keeps a cluster must stop, because the next test may share that cluster."""
+    _FAILURES.keeps_clusters = config.getoption(KEEP_OPTION, default=False)
+    if _FAILURES.keeps_clusters:
+        config.option.maxfail = 1
+
+
 def pytest_collection_finish() -> None:
     """The modules under test may have loaded a `.env` file."""
     _APPS.note_exported()
@@ -187,9 +210,16 @@ def pytest_runtest_teardown() -> Generator[None, None, None]:
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Adds the peers' logs to the report of a failed test."""
+    """Adds the peers' logs and stacks to the report of a failed test."""
     report = yield
-    if report.failed:
-        for cluster in list(LIVE):
-            report.sections.append(("gaia peers", cluster.logs()))
+    report.sections += _FAILURES.conclude(has_failed=report.failed)
     return report
+
+
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """Says how to inspect and end kept clusters, even if pytest shows no sections of reports."""
+    reports = [*terminalreporter.getreports("failed"), *terminalreporter.getreports("error")]
+    for title, text in (section for report in reports for section in report.sections):
+        if title == KEPT:
+            terminalreporter.section(title)
+            terminalreporter.write_line(text)

@@ -172,6 +172,9 @@ class Fake:
     def logs(self):
         return "what n1 said"
 
+    def stacks(self):
+        return "where n1 was"
+
 KEPT = Fake()
 
 def test_that_fails():
@@ -196,6 +199,7 @@ def test_a_failed_test_shows_the_peers_logs(tmp_path: Path) -> None:
     assert done.returncode == 1
     assert "gaia peers" in done.stdout
     assert "what n1 said" in done.stdout
+    assert "where n1 was" in done.stdout
 
 
 def test_a_secure_test_cluster_starts_from_a_secure_backup(gaia_cluster, tmp_path):

@@ -1,0 +1,54 @@
+"""Prints the stacks of a process's threads and asyncio tasks to stderr when it gets a signal."""
+
+from __future__ import annotations
+
+import asyncio
+import faulthandler
+import os
+import signal
+from collections import Counter
+from contextlib import suppress
+from types import FrameType
+from typing import Any
+
+SIGNAL_NAME = "SIGURG"
+"""Ignored by default. SIGUSR1 would kill a peer that is still starting, or of an older release."""
+END_LINE = "End of the stacks."
+"""Is missing while the main thread is blocked outside Python."""
+MAX_TASK_LINES = 50
+STDERR = 2
+
+
+def print_stacks_on_signal() -> None:
+    """Installs the handlers; does nothing outside the main thread."""
+    number = signal.Signals[SIGNAL_NAME]
+    with suppress(ValueError):
+        faulthandler.unregister(number)  # it chains to the handler that it finds at registration
+        signal.signal(number, _print_tasks)
+        # This handler is C code that needs neither the GIL nor the event loop.
+        faulthandler.register(number, STDERR, all_threads=True, chain=True)
+
+
+def _print_tasks(_number: int, _frame: FrameType | None) -> None:
+    try:
+        tasks = asyncio.all_tasks()
+    except RuntimeError:  # no loop runs
+        tasks = set()
+    counts = Counter(_describe_awaits(task) for task in tasks)
+    lines = [f"{len(tasks)} asyncio tasks (count, and calls with the innermost last):"]
+    lines += [f"  {count} {awaits}" for awaits, count in counts.most_common(MAX_TASK_LINES)]
+    if len(counts) > MAX_TASK_LINES:
+        lines.append(f"  and {len(counts) - MAX_TASK_LINES} other stacks")
+    with suppress(OSError):  # an exception would be raised in the interrupted code
+        os.write(STDERR, "\n".join([*lines, END_LINE, ""]).encode(errors="replace"))
+
+
+def _describe_awaits(task: asyncio.Task[Any]) -> str:
+    """`Task.get_stack` has only the outermost frame of a suspended task."""
+    calls = []
+    awaited: object = task.get_coro()
+    while (frame := getattr(awaited, "cr_frame", None)) is not None:
+        code = frame.f_code
+        calls.append(f"{code.co_qualname} ({os.path.basename(code.co_filename)}:{frame.f_lineno})")
+        awaited = getattr(awaited, "cr_await", None)
+    return " > ".join(calls) or str(getattr(task.get_coro(), "__qualname__", "unknown"))
