@@ -1,4 +1,49 @@
-"""Fixtures for all tests."""
+"""Fixtures for all tests.
+
+The main folders, with what is real and what is simulated in each:
+
+- raft/: The consensus code without I/O. The test delivers the messages.
+- state/: The state machine without I/O. The test supplies the log entries.
+- storage/: SQLite on a real disk, damaged on purpose.
+- transport/, node/: Real gRPC between peers in one process. The test moves the clock.
+- services/, server/: Real ports. The log may be simulated. Tests in `services/` support three logs:
+  a fake, Raft and JetStream.
+- http2/: The nghttp2 transport: gRPC's interoperability cases with grpcio, Node, Go and Java,
+  crafted frames for each limit, and floods against real peers.
+- client/: The SDK with simulated peers. Waits that outlast the default timers run on a virtual
+  clock.
+- classroom/, cli/, e2e/: Real peer processes. Tests kill, pause and restart them. In `e2e/`, a
+  cluster mixes both transports, except in connection tests.
+- rosters/: Parsing and importing of export files that the tests generate.
+- grading/: Graders with a real peer and the real SDKs. The model provider is a fake on loopback.
+- web/: The web pages and the JavaScript SDK in Chromium (its headless shell where that is enough),
+  with real peers and real web processes. `engines/` uses WebKit and Firefox. It and the test of
+  `gaia up --room` create network namespaces.
+- sim/: Whole clusters in memory. A seed controls network, disk and clock. In `model_work.py`, it
+  controls simulated workers and their provider, which use the real state machine.
+  `queue_controls.py` does the same for schedules, output, pauses and bulk actions.
+- year/: Three real peers in one process through a school year, with nights, holidays and restores.
+  The test moves the clock. `GAIA_LONG=1` runs 240 days instead of 20, and every case of wrong
+  clocks; `-rP` shows the sizes by month.
+- compat/: Data and programs of the releases 0.1.0 to 0.8.0, used with the current code. Rolling
+  upgrades, machines and JetStream cells from the oldest and the newest release; in `make long`,
+  from every release. `hosts/` runs the SDK inside Django, Celery and other programs, and starts its
+  own PostgreSQL.
+- chaos/: Short runs of `make chaos`, on a cluster of both transports, and with a fault of each
+  class on JetStream.
+- soak/: `make soak`. `make test` runs it for three minutes, after all other tests.
+- deploy/: The files of `deploy/` with the programs that read them: HAProxy, nginx, Traefik,
+  `promtool`, Docker Compose, and a Kubernetes API server without nodes. Installations from a wheel,
+  from git and on the lowest allowed versions.
+- systemd/: Three containers with a live systemd, in their own namespaces. The tests need root and
+  `mmdebstrap`, and keep a Debian image and wheels in `.cache/systemd/`.
+- evaluation/: `make fit`, `make fit-grader` and `make evaluate` on small synthetic data sets.
+- limits/: File parsers at their limits, in a process with capped memory and time. Fuzzing of
+  parsers and HTTP endpoints. The backtracking steps of each regular expression. A comparison of the
+  table of limits with the code.
+- contract/: Rules for `.proto` files, layers, code and this manual.
+- support/: Fixtures and fakes, such as the log and the network in memory.
+"""
 
 from __future__ import annotations
 

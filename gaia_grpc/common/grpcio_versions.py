@@ -2,6 +2,9 @@
 
 The patches in `event_loop.py` and `services/port/accepting.py` make a busy peer faster. If grpcio
 changed those internals, they could lose wake-ups or calls, so other versions run without them.
+
+To patch a new version, add it here and to .ci/constraints.txt. Run `.ci/run`, and repeat
+tests/services/test_accepting.py many times, because a lost call is intermittent.
 """
 
 from __future__ import annotations

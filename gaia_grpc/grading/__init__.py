@@ -19,4 +19,14 @@
     lessons.py      judges the embedded grader with them; figures with intervals
 
 `gaia worker` runs a grader, and `gaia worker evaluate` judges one.
+
+The life of a written answer:
+
+1. `state/answers/table.py` stores the answer, and `state/answers/grading.py` adds a task that
+   contains only its id.
+2. The worker that claims the task reads the texts (`state/answers/queries.py`). Its report stores
+   the proposal and completes the task in one entry.
+3. The first mark that takes effect becomes a metric, and `state/alerts/wrong_answers.py` tracks
+   consecutive wrong answers.
+4. `services/answers/service.py` wakes the student's waiting call.
 """

@@ -3,6 +3,11 @@
 Each run has one seed and its own cluster. The exit code is 0 only if every run injected all of its
 planned faults and every check passed. A failed run prints the name of a directory with its history,
 the peers' logs and its report.
+
+Each run prints the faults, the calls and one line for each check. `refused` calls broke a rule,
+`failed` calls had no effect, and `unknown` calls may have had an effect. If a fault affected no
+operation, the run proves nothing; use another seed. Each run ends with faults that last until every
+client has made progress (`liveness`). The last table shows the longest wait of each kind of client.
 """
 
 from __future__ import annotations

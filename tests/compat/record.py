@@ -16,6 +16,42 @@
 and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `open_alerts.py`, `doors.py` and
 `machine.py` add. Each CA lasts a century. Peers that open a record get the clock of its end,
 `wall_ms` in its answers.
+
+A record contains:
+
+- an unsecured cluster, a secure cluster with the calls of each role, and a cluster on JetStream;
+- clock jumps that are still on probation;
+- the interface, including the service config, and the Prometheus series;
+- the doors, with their scripts and passes, and students' personal links;
+- schedules, pauses, task output, results and homework;
+- headers, tracebacks, a queue that has evicted, and waiting flows of `released_flows.py`, with the
+  results that the release gave them;
+- open alerts of each pattern, and waiting flows that have caught errors;
+- a machine set up by `gaia init`, and the release's code.
+
+Older records omit features that their release did not have. No record contains a complete exchange
+with an identity provider or an LMS. Tests compare responses at the feature level of the recorded
+release. Their leaders report no slow peer as lost.
+
+To record a release:
+
+1. Set its version in pyproject.toml, gaia_grpc/__init__.py, js/package*.json and
+   js/node/package*.json.
+2. Add its new features to the files of this folder:
+
+    kinds of commands                           workload*.py; a test lists the missing ones
+    calls with a check of role or ownership     workload_roles.py
+    commands with --json or --csv               OUTPUTS and TABLES in interface.py
+    routes, topics and actions of the WebSocket doors_requests.py
+    keys of the configuration file for doors    DOORS in doors.py
+
+3. Run these commands on Linux, in a checkout of the release with its own .venv, and commit the new
+   files:
+
+    python -m tests.compat.record 0.8.0     # the version; takes some minutes, and writes about 3 MB
+    make proto-image                        # the contracts that `buf breaking` compares with
+
+4. Add the hashes of changed systemd units to `RELEASED_UNITS` in gaia_grpc/cli/init/adoption.py.
 """
 
 from __future__ import annotations

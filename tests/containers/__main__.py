@@ -5,6 +5,10 @@ engine.py, .sh    the engine in its private namespaces
 host.py           the operator's machine: the manual's commands, and a client
 pods.py           the manifest's pods as containers
 check_*.py        the tests; pytest does not collect these names by itself, as they need the engine
+
+The tests also start the Compose file of 0.7.0 with the current image, with `nofile` lowered if the
+engine allows less. The pods run with their users, memory limits and probes, through an update and a
+restore. The shell opens in a temporary copy of the project; ARGS runs a command instead.
 """
 
 import argparse

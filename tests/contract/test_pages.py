@@ -72,8 +72,9 @@ def test_each_page_that_the_product_names_exists() -> None:
     assert sorted((file, page) for file, page in named if page not in PAGES) == []
 
 
-def test_the_upgrade_page_has_each_feature_level() -> None:
-    rows = re.findall(r"^\| (\d+)(?: to (\d+))? \|", PAGES["docs/operators/upgrade.md"], re.M)
+def test_the_manual_describes_each_feature_level() -> None:
+    page = PAGES["docs/reference/feature-levels.md"]
+    rows = re.findall(r"^(?:### Level|Levels) (\d+)(?: to (\d+))?", page, re.M)
     levels = {level for low, high in rows for level in range(int(low), int(high or low) + 1)}
     assert levels == set(range(FIRST_LEVEL, FEATURE_LEVEL + 1))
 

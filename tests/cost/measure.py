@@ -1,4 +1,8 @@
-"""Starts three peers and the SDK under the scheduler, and takes the samples of each load."""
+"""Starts three peers and the SDK under the scheduler, and takes the samples of each load.
+
+The processes take turns on a virtual clock, so runs agree to about 0.3 %, also on a busy machine.
+The counts omit the kernel and rare work, such as snapshots and eviction.
+"""
 
 import json
 import re

@@ -1,6 +1,13 @@
 """Text traces of the core: each file is named after the rule that it checks.
 
 `pytest tests/raft --rewrite-traces` writes them again; review the change like code.
+
+A trace has a command, then `----`, then the output. Some lines of the output:
+
+    n1 -> n2  Append term=1 after=1/1 entries=1/2   n1 sends entry 2 of term 1; the entry before it
+                                                    is 1 of term 1
+    n1 owes write 3                                 n1 must write something to disk
+    ..., then 1 messages                            one message leaves only after that write
 """
 
 from __future__ import annotations

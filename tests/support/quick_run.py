@@ -1,6 +1,24 @@
 """The three tiers: `pytest` runs the quick tests, `--all` adds `slow` ones, `make long` the rest.
 
 A run that names tests includes those marked `slow` or `long`.
+
+CI runs every kind of test, and `make long` adds these repetitions:
+
+- services/, by log: CI runs each test on the fake log, and those of the cluster and of watches on
+  all three. `make long` runs each test on Raft and on the log for JetStream.
+- e2e/, by log: CI runs each test on real peers, and those of locks also on the fake log. `make
+  long` runs all tests marked `both_logs` on the fake log.
+- services/ and e2e/, by transport: CI runs each test once, and transport-specific ones on both (see
+  `transports.py`). `make long` adds the other runs on nghttp2.
+- Benchmarks, with tiny sizes: CI runs the default cases once. `make long` adds further cases, such
+  as browsers, devices and imports.
+- Conformance: CI runs three faults for Python, Go and Node, and the SDK behind a load balancer and
+  on a slow link. `make long` runs every fault on both transports, and each language behind the load
+  balancer and on the slow link.
+- Rolling upgrades: CI starts from the oldest and the newest release, `make long` from every one.
+- Chaos on JetStream: CI injects one fault of each class, `make long` every fault.
+- Random and long-running tests: CI runs the first seeds and short durations. `make long` adds more
+  seeds, minutes and days.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""The event loop of `make race`, which each async test gets if GAIA_RACE_SEED is set."""
+"""The event loop of `make race`, which each async test gets if GAIA_RACE_SEED is set.
+
+The seed and the test's name choose the iteration of the stall, between 4 and 1,000, so a short test
+may end before it.
+"""
 
 from __future__ import annotations
 

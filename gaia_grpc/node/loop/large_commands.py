@@ -10,6 +10,9 @@ while the backlog is long.
 
 The last piece decides. If one before it fails, the command is not applied. Once begun, a command is
 sent to its end even if its caller is gone: a repeated request then finds its outcome.
+
+A command is never applied in part: a new leader's first entry drops all pieces of the previous
+leader (`state/requests/pieces.py`). On JetStream, `node/stream/pieces.py` sends them one at a time.
 """
 
 from __future__ import annotations

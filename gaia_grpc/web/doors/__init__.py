@@ -21,4 +21,15 @@ issuing.py       /passes
 script.py        /sdk/v1/: the files of the JavaScript SDK
 xapi.py          /xapi/: the requests of xAPI
 statements.py    its statements as batches of metrics
+
+A call from a browser:
+
+1. `routes.py` chooses the door: `gateway.py` for `/api/`, or `xapi.py`.
+2. `entrance.py` identifies the caller. It decodes a pass (`passes.py`), and applies the limits of
+   its holder (`holders.py`). `permits.py` lists the calls, fields and ages that a pass may use.
+3. The door calls a peer through the SDK, with the caller's token. Metrics of many browsers share
+   the stream of small calls, and then take the same path as any metric.
+
+An LMS's registration is in the cluster (`state/access/lms.py`); `web/signin/platforms.py` reads it
+at most every 2 s.
 """

@@ -17,4 +17,6 @@ peers.py     a peer returns with an old or conflicting log
 members.py   members, addresses, clocks or the leader change
 transfers.py a peer needs the leader's snapshot
 storage.py   a disk fault meets a snapshot, a repeated write or a buffer
+
+Six seeds in a row run all drills, unless one of them is a long seed.
 """

@@ -12,4 +12,7 @@ raw.py          single attempts at a chosen peer
 routes.py       the same in a RunBatch or on StreamCalls
 mirrors.py      changes records, and keeps a copy of them by each kind of stream
 stubs.py        a client without the SDK, whose retries overlap
+
+Every seed checks each guarantee of docs/background/guarantees.md. Secure seeds add tokens and
+rights.
 """
