@@ -27,6 +27,7 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.loop.host import LogHost
+from gaia_grpc.node.snapshots.pacing import Pacing
 from gaia_grpc.node.snapshots.rota import Rota
 from gaia_grpc.raft.types import SnapshotMeta
 from gaia_grpc.state.base.snapshot_codec import SnapshotEncoder
@@ -38,11 +39,6 @@ SCALE_FROM_BYTES = 128 << 20
 the disk writes for each byte of the log do not grow with the state."""
 MAX_ENTRIES_SCALE = 8
 """A restart applies the entries again, and small ones take long for their bytes."""
-_PAUSE_S = 0.001
-_GENTLE_PAUSE_S = 0.004
-"""After each slice of a snapshot that nobody waits for."""
-_GENTLE_GROWTH = 0.25
-"""If the log grows by this share of its limit meanwhile, the snapshot hurries."""
 _WRITE_BYTES = 256 << 10
 _RECORDS = 2
 _FULL_PAUSE_MS = 30_000
@@ -113,7 +109,7 @@ class Snapshots:
         self._ticked = asyncio.Event()
         self._counted_bytes = 0
         self._rota = Rota()
-        self._is_gentle = False
+        self._pacing = Pacing(is_awaited=False)
         self._making: asyncio.Task[SnapshotSummary | None] | None = None
 
     # --- when ---
@@ -147,8 +143,7 @@ class Snapshots:
         )
         if self._making is not None:
             # The entries that this snapshot covers still count, unlike their bytes.
-            if max(unsaved[0] - patience, unsaved[1]) >= _GENTLE_GROWTH:
-                self._is_gentle = False
+            self._pacing.on_tick(max(unsaved[0] - patience, unsaved[1]), self._tick_ms)
             return
         is_due = has_turn or max(unsaved) >= patience
         if is_due and not self._pause_ticks and not applier.restoring:
@@ -180,7 +175,8 @@ class Snapshots:
                 while self.latest is None or self.latest.index < wanted:
                     if applier.restoring or wanted == 0 or self._engine.stopped:
                         raise UnavailableError("there is no state yet", retry_after_ms=100)
-                    making, self._is_gentle = self._making or self._begin(), False
+                    making = self._making or self._begin()
+                    self._pacing.is_awaited = True
                     await asyncio.wait((making,))
                     if making.cancelled() or making.result() is None:
                         why = "the state was replaced" if making.cancelled() else self._refusal
@@ -219,7 +215,8 @@ class Snapshots:
     # --- how ---
 
     def _begin(self, *, gently: bool = False) -> asyncio.Task[SnapshotSummary | None]:
-        applier, self._is_gentle = self._engine.applier, gently
+        applier = self._engine.applier
+        self._pacing = Pacing(is_awaited=not gently)
         self._counted_bytes = applier.stats.size_bytes
         # Before anything else is applied: the records must be those of this index.
         meta = self._engine.snapshot_meta()
@@ -305,4 +302,4 @@ class Snapshots:
             if size_bytes >= _WRITE_BYTES or not more:
                 await self._disk.run(partial(writer.write, b"".join(chunks)))
                 chunks, size_bytes = [], 0
-            await asyncio.sleep(_GENTLE_PAUSE_S if self._is_gentle else _PAUSE_S)
+            await asyncio.sleep(self._pacing.pause_s)

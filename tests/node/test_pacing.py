@@ -1,0 +1,71 @@
+"""A snapshot hurries only while the log grows, and the log stays bounded."""
+
+import pytest
+
+from gaia_grpc.config import StorageConfig
+from gaia_grpc.node.snapshots import pacing
+from gaia_grpc.node.snapshots.pacing import (
+    GENTLE_GROWTH,
+    GENTLE_PAUSE_S,
+    HURRIED_PAUSE_S,
+    HURRY_GROWTH,
+    HURRY_MS,
+    Pacing,
+)
+from gaia_grpc.node.snapshots.taking import Snapshots
+from tests.node.test_snapshots import enqueue_some, snapshotting
+from tests.support.local_cluster import running, until
+
+TICK_MS = 10
+
+
+def test_a_snapshot_stops_hurrying_when_the_log_stops_growing():
+    paced, pauses = Pacing(is_awaited=False), []
+    for growth in (0.2, *[3.0] * (HURRY_MS // TICK_MS + 1), 3.005, 3.02):
+        paced.on_tick(growth, TICK_MS)
+        pauses.append(paced.pause_s)
+    hurried = [HURRIED_PAUSE_S] * (HURRY_MS // TICK_MS)
+    assert pauses == [GENTLE_PAUSE_S, *hurried, GENTLE_PAUSE_S, GENTLE_PAUSE_S, HURRIED_PAUSE_S]
+
+
+def test_a_snapshot_that_is_awaited_always_hurries():
+    paced = Pacing(is_awaited=True)
+    paced.on_tick(0.0, 10 * HURRY_MS)
+    assert paced.pause_s == HURRIED_PAUSE_S
+
+
+@pytest.mark.parametrize("growth_a_second", [0.001, 0.005, 0.0099, 0.011, 0.05, 1.0])
+def test_the_log_is_bounded_even_if_only_a_hurried_snapshot_advances(growth_a_second):
+    paced, growth, needed_s = Pacing(is_awaited=False), 0.0, 20
+    left_ms = 1000 * needed_s
+    while left_ms:
+        growth += growth_a_second * TICK_MS / 1000
+        paced.on_tick(growth, TICK_MS)
+        left_ms -= TICK_MS * (paced.pause_s == HURRIED_PAUSE_S)
+    assert growth <= GENTLE_GROWTH + 1.02 * needed_s * max(HURRY_GROWTH, growth_a_second)
+
+
+async def test_a_peer_paces_its_snapshot_by_the_growth_of_its_log(tmp_path, monkeypatch):
+    pauses, is_held, copy = {}, True, Snapshots._copy
+
+    async def held_copy(snapshots, encoder, writer):
+        def is_released():
+            pauses[snapshots] = snapshots._pacing.pause_s
+            return not is_held
+
+        await until(is_released)
+        await copy(snapshots, encoder, writer)
+
+    monkeypatch.setattr(Snapshots, "_copy", held_copy)
+    monkeypatch.setattr(pacing, "HURRY_MS", 10**9)
+    async with running(snapshotting(tmp_path, StorageConfig(snapshot_every_entries=80))) as cluster:
+        leader = await cluster.leader()
+        await enqueue_some(cluster, leader, 80)
+        await until(lambda: list(pauses.values()) == [GENTLE_PAUSE_S] * 3)
+        await enqueue_some(cluster, leader, 20)
+        await until(lambda: set(pauses.values()) == {HURRIED_PAUSE_S})
+        monkeypatch.setattr(pacing, "HURRY_MS", 1)
+        await enqueue_some(cluster, leader, 5)
+        await until(lambda: set(pauses.values()) == {GENTLE_PAUSE_S})
+        is_held = False
+        await until(lambda: cluster.drivers[leader].status().snapshot_index)
