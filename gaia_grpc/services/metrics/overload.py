@@ -19,7 +19,7 @@ COMMIT_WEIGHT = 0.2
 
 
 class Overload:
-    """Lasts while the event loop is busy, and commands keep ending whose calls have waited long."""
+    """Lasts while the event loop is busy, and calls keep waiting long for their commands."""
 
     def __init__(self, pace: Pace, now_s: Callable[[], float]) -> None:
         self.commit_s = 0.0
@@ -27,7 +27,7 @@ class Overload:
         self._pace = pace
         self._now_s = now_s
         self._first_s = self._last_s = -math.inf
-        """The ends of the first and the last command in a series with long waits."""
+        """The times of the first and the last long wait in a series."""
 
     @property
     def is_active(self) -> bool:
@@ -38,7 +38,17 @@ class Overload:
     def note_command(self, queued_s: float, commit_s: float) -> None:
         """Takes the time for which an applied command's calls waited for it, and its own time."""
         self.commit_s += COMMIT_WEIGHT * (commit_s - self.commit_s)
-        if queued_s + commit_s >= LONG_WAIT_S and self._pace.load >= MIN_LOAD:
+        if queued_s + commit_s >= LONG_WAIT_S:
+            self._note_long_wait()
+
+    def note_open_command(self, age_s: float) -> None:
+        """Takes the age of a command without a result. Under a flood, all commands time out."""
+        if age_s >= LONG_WAIT_S:
+            self.commit_s = max(self.commit_s, age_s)
+            self._note_long_wait()
+
+    def _note_long_wait(self) -> None:
+        if self._pace.load >= MIN_LOAD:
             now_s = self._now_s()
             if now_s - self._last_s >= ENDS_AFTER_S:
                 self._first_s = now_s

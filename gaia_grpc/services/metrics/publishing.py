@@ -149,6 +149,7 @@ class Gathered:
     metrics: int = 0
     pieces: int = 0
     full: bool = False
+    proposed_s: float = 0.0
     _windows: dict[tuple[str, str, str], int] = field(default_factory=dict)
 
     @property
@@ -239,6 +240,7 @@ class Publisher:
             self._waits.respond(submission, partial(finish, outcome), is_stored=is_stored)
 
         now_s, subjects = time.monotonic(), subjects_of(batches)
+        self._note_oldest_command(now_s)
         since_s = None if wait is None else wait.since_s
         submission = Submission(batches, now_s, now_s + timeout_s, end, origin(), subjects, since_s)
         if (caller := CALLER.get()) is not None and caller.role != OPERATOR:
@@ -251,6 +253,12 @@ class Publisher:
         if wait is None or self._linger is None:
             self._wake()
         return lambda: submission.end(errors.OutcomeUnknownError("the caller has left"))
+
+    def _note_oldest_command(self, now_s: float) -> None:
+        # A command that waits for a leader says nothing about the load.
+        if self._commands and self._ingress.quorum.is_current:
+            oldest = next(iter(self._commands.values()))
+            self.gate.overload.note_open_command(now_s - oldest.proposed_s)
 
     def hurry(self, connection: str) -> None:
         """Ends the waits of the calls that came on this connection."""
@@ -317,6 +325,7 @@ class Publisher:
             return
         self._is_woken |= gathered.full
         self._in_log += gathered.metrics
+        gathered.proposed_s = time.monotonic()
         self._commands[task := loop.create_task(self._send(gathered))] = gathered
         task.add_done_callback(self._sent)
         may_linger = is_patient and not gathered.full and not self.gate.overload.is_active

@@ -7,6 +7,10 @@ import grpc
 import pytest
 
 from gaia_grpc.client import buffer
+from gaia_grpc.raft.effects import RoleName
+from gaia_grpc.services.batches.merging import Merger
+from gaia_grpc.services.batches.shedding import PUBLISH_METRICS
+from gaia_grpc.services.batches.single import SHED_RESULT
 from gaia_grpc.services.metrics import publishing
 from gaia_grpc.services.metrics.gate import DrainRate
 from gaia_grpc.services.metrics.overload import ENDS_AFTER_S, Overload
@@ -22,6 +26,7 @@ from tests.services.streams.test_devices import (
 )
 from tests.services.test_metric_overload import Clock, drain, make_gate
 from tests.services.test_monitoring import paged, samples, value
+from tests.support.secure_peer import serve_school
 from tests.support.served_peer import eventually, failure_of
 from tests.support.streamed_calls import answers_of, exchange, message_of, raw_stream, streaming
 
@@ -51,6 +56,30 @@ def test_overload_needs_a_busy_loop_and_long_waits_that_last(load, commands, is_
     assert (any(seen), seen[-1]) == (is_overload, is_overload)
     clock.now_s += ENDS_AFTER_S + 0.01
     assert not overload.is_active
+
+
+@pytest.mark.parametrize("has_leader", [True, False])
+async def test_commands_without_a_result_show_overload_unless_there_is_an_election(
+    served, has_leader
+):
+    gate, clock = served.port.metric_gate, Clock()
+    gate.overload = Overload(SimpleNamespace(load=1.0), clock)
+    served.node.answers.clear()
+    calls = [served.metrics.PublishMetrics(call_of("first"))]
+    await eventually(lambda: served.node.commands)
+    [command] = publisher_of(served)._commands.values()
+    if not has_leader:
+        served.node.set_status(role=RoleName.CANDIDATE, leader="", writable=False)
+        await eventually(lambda: not served.port.services.quorum.is_current)
+    for number in (1, 2):
+        command.proposed_s -= 1
+        clock.now_s += 1
+        calls.append(served.metrics.PublishMetrics(call_of(f"later-{number}")))
+        await waiting(served, number)
+    assert (gate.overload.is_active, gate.overload.commit_s >= 2) == (has_leader, has_leader)
+    served.node.answers.set()
+    for call in calls:
+        call.cancel()
 
 
 def test_the_gate_expects_a_wait_from_its_rate():
@@ -141,6 +170,37 @@ async def test_a_backlog_leaves_room_for_other_calls(behind):
     [result] = await exchange(stream := await raw_stream(behind), call_of("ana"), timeouts_ms=[60])
     assert result.code == EXHAUSTED.value[0]
     stream.cancel()
+
+
+async def test_a_stream_sheds_before_the_usual_path_and_counts_as_usual(behind, monkeypatch):
+    publisher_of(behind)._max_waits = 1
+    monkeypatch.setattr(Merger, "perform", lambda *_: pytest.fail("the usual path"))
+    stream = await raw_stream(behind)
+    [result] = await exchange(stream, request_of("ana", 3), ping=True)
+    stats = behind.port.metric_gate.stats
+    assert (result, stats.shed_on_arrival, stats.refused) == (SHED_RESULT, 1, 3)
+    assert behind.port.calls.ended[PUBLISH_METRICS].by_code == {EXHAUSTED.name: 1}
+    stream.cancel()
+
+
+async def test_a_malformed_call_gets_its_own_error_under_overload(behind):
+    stream = await raw_stream(behind)
+    [result] = await exchange(stream, call_of("ana"), requests=[b"\xff"])
+    assert result.code == grpc.StatusCode.INVALID_ARGUMENT.value[0]
+    stream.cancel()
+
+
+@pytest.mark.parametrize(
+    ("token", "code"), [("tablets", EXHAUSTED), ("kim", grpc.StatusCode.PERMISSION_DENIED)]
+)
+async def test_only_a_caller_with_the_right_learns_of_the_overload(monkeypatch, token, code):
+    monkeypatch.setattr(Overload, "is_active", True)
+    async with serve_school() as peer:
+        publisher_of(peer)._max_waits = 0
+        stream = await raw_stream(peer, token)
+        [result] = await exchange(stream, call_of("ana"), ping=True)
+        assert result.code == code.value[0]
+        stream.cancel()
 
 
 @pytest.mark.parametrize("ending", ["hurry", "response"])
