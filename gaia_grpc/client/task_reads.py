@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
+from functools import partial
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._tasks._listing import check_options_applied
 from gaia_grpc.client._tasks._output_reader import OutputStream
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
@@ -40,21 +42,34 @@ class TaskReads(TaskPolicies):
         task_type: str = "",
         claimed_by: str = "",
         parent: TaskRef = "",
+        idempotency_key: str | None = None,
+        newest_first: bool = False,
+        after: TaskRef = "",
         with_results: bool = False,
         page_size: int = 1_000,
         consistency: Consistency = LINEARIZABLE,
     ) -> AsyncIterator[task_pb2.Task]:
-        """Yields all matching tasks, in the order of their ids. `parent` selects its children."""
+        """Yields all matching tasks, in the order of their ids. `parent` selects its children.
+
+        With `after`, the list begins after that task. Peers before 0.9.0 know neither this nor
+        `idempotency_key` and `newest_first`; with them, these raise `UnimplementedError`.
+        """
+        if idempotency_key == "":
+            raise ValueError("idempotency_key is empty: fill it in, or leave it out")
         request = task_pb2.ListTasksRequest(
             state=state,
             task_type=task_type,
             claimed_by=claimed_by,
             parent_task_id=task_id_of(parent, "parent") if parent else "",
+            idempotency_key=idempotency_key,
+            newest_first=newest_first,
+            after_task_id=task_id_of(after, "after") if after else "",
             with_results=with_results,
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(self._connection, lambda peer: peer.tasks.ListTasks, request, "tasks")
+        check = partial(check_options_applied, request)
+        return pages(self._connection, lambda peer: peer.tasks.ListTasks, request, "tasks", check)
 
     async def stats(
         self,

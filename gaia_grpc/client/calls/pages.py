@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from typing import Any
 
 from gaia_grpc.client.connection import Connection, Request, UnaryMethod
 
 
 async def pages(
-    connection: Connection, method: UnaryMethod[Request, Any], request: Request, field: str
+    connection: Connection,
+    method: UnaryMethod[Request, Any],
+    request: Request,
+    field: str,
+    check: Callable[[Any], None] = lambda page: None,
 ) -> AsyncIterator[Any]:
     """Yields the items of `field` of every page; fetches a page when the one before is used up."""
     while True:
         page = await connection.call(method, request)
+        check(page)
         for item in getattr(page, field):
             yield item
         if not page.next_page_token:

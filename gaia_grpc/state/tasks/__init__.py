@@ -31,7 +31,7 @@
     sections.py          the store in a snapshot; codec.py encodes each task
     queries.py           reads of tasks; explain.py says why a session does not get a task
     watch.py             messages of a watch; changed.py collects the changes of an entry
-    number_runs.py       finds existing task numbers for lists
+    number_runs.py       finds task numbers by state and type, for lists
 
 Only store.py and its parts change a task, so that a snapshot can copy it first.
 """

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
 
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.context import Context
@@ -18,20 +19,38 @@ class TaskLookup:
         self._context = context
         self.by_number: dict[int, Task] = {}
         self._by_key: dict[tuple[str, str], Task] = {}
-        self._runs = NumberRuns()
+        self._numbers_by_key: dict[str, int | list[int]] = {}
+        """The tasks with a key, in all scopes. Most keys have one, and a list would cost memory."""
+        self._runs = runs = NumberRuns()
+        self.set_state = runs.set_state
+        self.candidates_after = runs.candidates_after
+        self.candidates_before = runs.candidates_before
 
     def add(self, task: Task) -> None:
         """Adds the newest task."""
-        self.by_number[task.number] = task
-        self._runs.add(task.number)
-        if task.key is not None:
-            self._by_key[task.key] = task
+        number = task.number
+        self.by_number[number] = task
+        self._runs.add(number, task.state, task.task_type)
+        if (key := task.key) is not None:
+            self._by_key[key] = task
+            known = self._numbers_by_key.setdefault(key[1], number)
+            if known == number:
+                return
+            if isinstance(known, int):
+                self._numbers_by_key[key[1]] = [known, number]
+            else:
+                known.append(number)
 
-    def remove(self, task: Task, last_number: int) -> None:
+    def remove(self, task: Task) -> None:
         del self.by_number[task.number]
-        self._runs.remove(task.number, last_number)
-        if task.key is not None:
-            del self._by_key[task.key]
+        self._runs.remove(task.number)
+        if (key := task.key) is not None:
+            del self._by_key[key]
+            known = self._numbers_by_key[key[1]]
+            if isinstance(known, int) or len(known) == 1:
+                del self._numbers_by_key[key[1]]
+            else:
+                del known[bisect_left(known, task.number)]
 
     def find(self, task_id: str) -> Task | None:
         return self.by_number.get(task_number_of(task_id))
@@ -59,12 +78,14 @@ class TaskLookup:
         """Returns the task of an idempotency key (principal, key), or None."""
         return self._by_key.get(key)
 
+    def numbers_with_key(self, key: str) -> Sequence[int]:
+        """Returns the tasks with this key, of all principals, schools and parents, ascending."""
+        known = self._numbers_by_key.get(key, ())
+        return (known,) if isinstance(known, int) else known
+
     def after(self, number: int) -> Iterator[Task]:
         """Yields the tasks with higher numbers, ascending."""
-        for candidate in self._runs.candidates_after(number):
-            task = self.by_number.get(candidate)
-            if task is not None:
-                yield task
+        return filter(None, map(self.by_number.get, self._runs.candidates_after(number)))
 
     def before(self, number: int) -> Iterator[Task]:
         """Yields the tasks with lower numbers, descending."""

@@ -9,7 +9,6 @@ from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.tasks import queries as task_queries
 from gaia_grpc.state.tasks.record import task_id_of, task_number_of
 from tests.state.harness import START_MS, Log
 
@@ -199,19 +198,6 @@ def test_lists_are_pages_with_filters() -> None:
     first = log.ask(list_tasks={"claimed_by": session, "page_size": 2}).list_tasks
     rest = {"claimed_by": session, "page_size": 2, "page_token": first.next_page_token}
     assert listed(**rest) == [ids[2]]
-
-
-def test_a_page_of_rare_tasks_ends_early_with_a_token(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(task_queries, "EXAMINED_PER_PAGE", 10)
-    log = Log()
-    ids = [log.enqueue("rare" if number == 24 else "common") for number in range(26)]
-    pages: list[list[str]] = []
-    query: dict[str, Any] = {"task_type": "rare"}
-    while not pages or query["page_token"]:
-        page = log.ask(list_tasks=query).list_tasks
-        pages.append([task.task_id for task in page.tasks])
-        query["page_token"] = page.next_page_token
-    assert pages == [[], [], [ids[24]]]
 
 
 def test_lists_skip_what_was_purged_without_walking_it() -> None:

@@ -2021,6 +2021,9 @@ class ListTasksRequest(_message.Message):
     CONSISTENCY_FIELD_NUMBER: _builtins.int
     PARENT_TASK_ID_FIELD_NUMBER: _builtins.int
     WITH_RESULTS_FIELD_NUMBER: _builtins.int
+    NEWEST_FIRST_FIELD_NUMBER: _builtins.int
+    IDEMPOTENCY_KEY_FIELD_NUMBER: _builtins.int
+    AFTER_TASK_ID_FIELD_NUMBER: _builtins.int
     page_size: _builtins.int
     """Most tasks to return, 1 to 1,000; 0 is 100."""
     page_token: _builtins.str
@@ -2037,6 +2040,12 @@ class ListTasksRequest(_message.Message):
     """Only the children of this task, if set. Peers before 0.7.0 ignore it."""
     with_results: _builtins.bool
     """Adds each task's result and traceback, if the caller may read them."""
+    newest_first: _builtins.bool
+    """Lists the tasks in the descending order of their ids."""
+    idempotency_key: _builtins.str
+    """Only tasks with this key, if set. There may be one for each principal, school and parent."""
+    after_task_id: _builtins.str
+    """Only tasks that come after this id in the order of the list, if set. That task need not exist."""
     def __init__(
         self,
         *,
@@ -2048,10 +2057,13 @@ class ListTasksRequest(_message.Message):
         consistency: _common_pb2.Consistency.ValueType = ...,
         parent_task_id: _builtins.str = ...,
         with_results: _builtins.bool = ...,
+        newest_first: _builtins.bool = ...,
+        idempotency_key: _builtins.str = ...,
+        after_task_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claimed_by", b"claimed_by", "consistency", b"consistency", "page_size", b"page_size", "page_token", b"page_token", "parent_task_id", b"parent_task_id", "state", b"state", "task_type", b"task_type", "with_results", b"with_results"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_task_id", b"after_task_id", "claimed_by", b"claimed_by", "consistency", b"consistency", "idempotency_key", b"idempotency_key", "newest_first", b"newest_first", "page_size", b"page_size", "page_token", b"page_token", "parent_task_id", b"parent_task_id", "state", b"state", "task_type", b"task_type", "with_results", b"with_results"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2065,11 +2077,16 @@ class ListTasksResponse(_message.Message):
 
     TASKS_FIELD_NUMBER: _builtins.int
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    OPTIONS_APPLIED_FIELD_NUMBER: _builtins.int
     next_page_token: _builtins.str
     """Token of the next page; empty on the last."""
+    options_applied: _builtins.bool
+    """True if the request has newest_first, idempotency_key or after_task_id. Peers before 0.9.0
+    ignore these fields and leave this false, so check it on each page.
+    """
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___Task]:
-        """Tasks in the order of their ids, without payload and history. They have their results only if
+        """Tasks in the requested order, without payload and history. They have their results only if
         the request has with_results.
         """
 
@@ -2078,10 +2095,11 @@ class ListTasksResponse(_message.Message):
         *,
         tasks: _abc.Iterable[Global___Task] | None = ...,
         next_page_token: _builtins.str = ...,
+        options_applied: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["next_page_token", b"next_page_token", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["next_page_token", b"next_page_token", "options_applied", b"options_applied", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -423,7 +423,9 @@ class TaskServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ListTasks(self, request, context):
-        """ListTasks reads tasks in the order of their ids, a page at a time.
+        """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
+        may be short or empty although it has a next_page_token. A token stays valid when tasks are
+        added or removed.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -127,7 +127,10 @@ class TaskServiceStub:
     GetTask: _grpc.UnaryUnaryMultiCallable[_task_pb2.GetTaskRequest, _task_pb2.GetTaskResponse]
     """GetTask reads one task."""
     ListTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ListTasksRequest, _task_pb2.ListTasksResponse]
-    """ListTasks reads tasks in the order of their ids, a page at a time."""
+    """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
+    may be short or empty although it has a next_page_token. A token stays valid when tasks are
+    added or removed.
+    """
     GetQueueStats: _grpc.UnaryUnaryMultiCallable[_task_pb2.GetQueueStatsRequest, _task_pb2.GetQueueStatsResponse]
     """GetQueueStats counts tasks by state."""
     PutTaskPolicy: _grpc.UnaryUnaryMultiCallable[_task_pb2.PutTaskPolicyRequest, _task_pb2.PutTaskPolicyResponse]
@@ -295,7 +298,10 @@ class TaskServiceAsyncStub(TaskServiceStub):
     GetTask: _aio.UnaryUnaryMultiCallable[_task_pb2.GetTaskRequest, _task_pb2.GetTaskResponse]  # type: ignore[assignment]
     """GetTask reads one task."""
     ListTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ListTasksRequest, _task_pb2.ListTasksResponse]  # type: ignore[assignment]
-    """ListTasks reads tasks in the order of their ids, a page at a time."""
+    """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
+    may be short or empty although it has a next_page_token. A token stays valid when tasks are
+    added or removed.
+    """
     GetQueueStats: _aio.UnaryUnaryMultiCallable[_task_pb2.GetQueueStatsRequest, _task_pb2.GetQueueStatsResponse]  # type: ignore[assignment]
     """GetQueueStats counts tasks by state."""
     PutTaskPolicy: _aio.UnaryUnaryMultiCallable[_task_pb2.PutTaskPolicyRequest, _task_pb2.PutTaskPolicyResponse]  # type: ignore[assignment]
@@ -540,7 +546,10 @@ class TaskServiceServicer:
         request: _task_pb2.ListTasksRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_task_pb2.ListTasksResponse, _abc.Awaitable[_task_pb2.ListTasksResponse]]:
-        """ListTasks reads tasks in the order of their ids, a page at a time."""
+        """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
+        may be short or empty although it has a next_page_token. A token stays valid when tasks are
+        added or removed.
+        """
 
     def GetQueueStats(
         self,

@@ -1,0 +1,166 @@
+"""Lists of tasks: both orders, keys, tokens, and what a page costs."""
+
+import itertools
+import random
+import sys
+
+import pytest
+
+from gaia_grpc.state.tasks import queries
+from gaia_grpc.state.tasks.number_runs import BLOCK_SIZE, _type_mark
+from gaia_grpc.state.tasks.record import CANCELLED, CLAIMED, FAILED, PENDING, task_id_of
+from tests.state.harness import Log
+from tests.state.snapshot_checks import restored, whole
+
+
+def add(log, task_types, **fields):
+    specs = [{"task_type": each, "affinity": "general", **fields} for each in task_types]
+    return [each.task_id for each in log.do(enqueue_tasks={"tasks": specs}).tasks.tasks]
+
+
+def delete(log, task_id):
+    log.do(cancel_task={"task_id": task_id})
+    log.do(bulk_update_tasks={"action": "BULK_ACTION_DELETE", "filter": {"task_id": task_id}})
+
+
+def pages_of(log, **request):
+    pages = []
+    while not pages or request["page_token"]:
+        page = log.ask(list_tasks=request).list_tasks
+        pages.append([each.task_id for each in page.tasks])
+        request["page_token"] = page.next_page_token
+    return pages
+
+
+def listed(log, **request):
+    return list(itertools.chain(*pages_of(log, **request)))
+
+
+def test_each_filter_and_order_lists_what_a_look_at_each_task_finds():
+    log, rng = Log(), random.Random(1)
+    names = (f"type-{number}" for number in itertools.count())
+    types = ["grade", "hint", next(at for at in names if _type_mark(at) == _type_mark("grade"))]
+    ids = add(log, rng.choices(types, k=3 * BLOCK_SIZE))
+    session = log.register("worker", capacity=200)
+    for task in log.claim(session, 200)[::2]:
+        log.fail(task, permanent=True)
+    for task_id in rng.sample(ids[200:], 40):
+        log.do(cancel_task={"task_id": task_id})
+    log.do(requeue_task={"task_id": ids[0]})
+    for task_id in ids[BLOCK_SIZE - 1 : 2 * BLOCK_SIZE + 9]:
+        log.apply_fields(cancel_task={"task_id": task_id})
+        log.do(bulk_update_tasks={"action": "BULK_ACTION_DELETE", "filter": {"task_id": task_id}})
+    tasks = [log.task(each) for each in ids[: BLOCK_SIZE - 1] + ids[2 * BLOCK_SIZE + 9 :]]
+    for _ in ("as it was built", "as it is restored"):
+        states = (0, PENDING, CLAIMED, FAILED, CANCELLED, 99)
+        for state, task_type in itertools.product(states, ("", *types)):
+            wanted = [
+                each.task_id
+                for each in tasks
+                if state in (0, each.state) and task_type in ("", each.task_type)
+            ]
+            request = {"state": state, "task_type": task_type, "page_size": 37}
+            assert listed(log, **request) == wanted
+            assert listed(log, **request, newest_first=True) == wanted[::-1]
+        log.machine = restored(whole(log.machine))
+    held = [each.task_id for each in tasks if each.state == CLAIMED]
+    assert listed(log, claimed_by=session, newest_first=True, page_size=7) == held[::-1]
+
+
+@pytest.mark.parametrize("newest_first", [False, True])
+def test_a_token_outlives_its_task_and_ignores_new_ones_behind_it(newest_first):
+    log = Log()
+    ids = add(log, ["grade"] * 6)[:: -1 if newest_first else 1]
+    request = {"page_size": 2, "newest_first": newest_first}
+    token = log.ask(list_tasks=request).list_tasks.next_page_token
+    for task_id in ids[1:3]:
+        delete(log, task_id)
+    new = log.enqueue()
+    rest = ids[3:] if newest_first else [*ids[3:], new]
+    assert listed(log, **request, page_token=token) == rest
+    assert listed(log, **request, after_task_id=ids[1]) == rest
+    other_order = {"newest_first": not newest_first, "page_token": token}
+    assert "page_token" in log.query(list_tasks=other_order).refusal.message
+    assert "not the id of a task" in log.query(list_tasks={"after_task_id": "7"}).refusal.message
+
+
+def test_the_last_matching_task_ends_the_list():
+    log = Log()
+    ids = add(log, ["rare", "rare", *["common"] * BLOCK_SIZE])
+    assert pages_of(log, task_type="rare", page_size=2) == [ids[:2]]
+
+
+def test_a_key_finds_its_tasks_in_all_scopes_until_they_are_removed():
+    log = Log()
+    [plain] = add(log, ["grade"], idempotency_key="essay-7")
+    add(log, ["grade"], idempotency_key="essay-70")
+    flows = add(log, ["flow", "flow"])
+    for flow in log.claim(log.register("worker", capacity=2), 2, task_types=["flow"]):
+        child = {"task_type": "mark", "affinity": "general", "idempotency_key": "essay-7"}
+        log.do(enqueue_child_tasks=log.held(flow, tasks=[child]))
+    found = [plain, *listed(log, task_type="mark")]
+    assert listed(log, idempotency_key="essay-7", page_size=1) == found
+    assert listed(log, idempotency_key="essay-7", newest_first=True, page_size=2) == found[::-1]
+    assert listed(log, idempotency_key="essay-7", parent_task_id=flows[1]) == found[2:]
+    assert listed(log, idempotency_key="essay-70", parent_task_id=flows[1]) == []
+    assert listed(log, idempotency_key="essay-7", task_type="grade") == [plain]
+    while found:
+        delete(log, found.pop(len(found) // 2))
+        assert listed(log, idempotency_key="essay-7") == found
+    assert list(log.tasks()._store._lookup._numbers_by_key) == ["essay-70"]
+
+
+@pytest.mark.parametrize(
+    "option", [{"newest_first": True}, {"idempotency_key": "k"}, {"after_task_id": task_id_of(1)}]
+)
+def test_a_response_confirms_the_options_that_older_peers_ignore(option):
+    assert Log().ask(list_tasks=option).list_tasks.options_applied
+    assert not Log().ask(list_tasks={}).list_tasks.options_applied
+
+
+def test_a_page_of_rare_tasks_ends_early_with_a_token(monkeypatch):
+    monkeypatch.setattr(queries, "EXAMINED_PER_PAGE", 1)
+    log = Log()
+    ids = add(log, ["rare", *["common"] * (3 * BLOCK_SIZE), "rare"])
+    assert pages_of(log, task_type="rare") == [ids[:1], [], [], ids[-1:]]
+    assert pages_of(log, task_type="rare", newest_first=True) == [ids[-1:], [], [], ids[:1]]
+
+
+def lines_of_page(log, request):
+    """Returns the lines of Python that a page of ten tasks takes."""
+    lines, before = 0, sys.gettrace()
+
+    def trace(frame, event, argument):
+        nonlocal lines
+        lines += 1
+        return trace
+
+    request = {"page_size": 10, **request}
+    log.ask(list_tasks=request)  # fills the caches of the encoder
+    sys.settrace(trace)
+    try:
+        page = log.ask(list_tasks=request).list_tasks
+    finally:
+        sys.settrace(before)
+    assert len(page.tasks) == (1 if "idempotency_key" in request else 10)
+    return lines
+
+
+def test_a_page_looks_at_no_task_that_it_does_not_return():
+    log = Log()
+    add(log, ["rare"] * 10)
+    add(log, ["common"], idempotency_key="first")
+    for task_id in add(log, ["common"] * 10):
+        log.do(cancel_task={"task_id": task_id})
+    add(log, ["common"] * 1_000)
+    near = [{}, {"newest_first": True}, {"idempotency_key": "first", "newest_first": True}]
+    filters = {"task_type": "rare"}, {"state": CANCELLED}
+    filters += ({"state": CANCELLED, "task_type": "common"},)
+    far = [{**each, "newest_first": order} for each in filters for order in (False, True)]
+    few = [lines_of_page(log, each) for each in near + far]
+    for _ in range(10):
+        add(log, ["common"] * 1_000)
+    for request, before in zip(near + far, few, strict=True):
+        # A filter takes a few lines to skip each block, up to EXAMINED_PER_PAGE blocks.
+        allowed = 50 if request in near else 40 * 10_000 // BLOCK_SIZE
+        assert lines_of_page(log, request) - before < allowed, request
