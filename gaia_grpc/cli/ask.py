@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any, TypeVar
 
 from google.protobuf.message import Message
@@ -75,6 +76,7 @@ def ask_all(
     request: Request,
     field: str,
     limit: int,
+    check: Callable[[Response], None] = lambda page: None,
 ) -> Response:
     """Returns all pages of a list as one response, with at most `limit` items in `field`."""
 
@@ -86,6 +88,7 @@ def ask_all(
                 have = len(getattr(whole, field)) if whole is not None else 0
                 page_request.page_size = min(PAGE_SIZE, limit - have)
                 page: Any = await _call(client.connection, method, page_request)
+                check(page)
                 token = page.next_page_token
                 if whole is None:
                     whole = page

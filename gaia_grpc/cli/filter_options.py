@@ -15,13 +15,15 @@ from gaia_grpc.errors import ConfigError
 
 FILTERS = frozenset(
     {
-        "--account", "--affinity", "--alert", "--at", "--cancel-id", "--classroom",
+        "--account", "--affinity", "--alert", "--at", "--cancel-id", "--cause", "--classroom",
         "--created-by", "--error-type", "--expect", "--fair-key", "--health",
         "--holder", "--newer-than", "--older-than", "--parent", "--pick",
         "--principal", "--provider", "--question", "--school", "--since", "--specialty", "--state",
         "--student", "--target", "--task", "--teacher", "--tier", "--timeline", "--type",
     }
 )  # fmt: skip
+LIST_FILTERS = FILTERS | {"--key"}
+"""In other commands than `list`, `--key` sets a value."""
 WITHOUT_FILTERS = frozenset(
     {
         "acknowledge", "add", "call", "enqueue", "intervene", "mark", "put", "resolve", "set",
@@ -34,8 +36,9 @@ WITHOUT_FILTERS = frozenset(
 def refuse_repeated_filters(program: Any) -> None:
     for _, command in walk_commands(program):
         if command.name not in WITHOUT_FILTERS:
+            filters = LIST_FILTERS if command.name == "list" else FILTERS
             command.params = [
-                _with_check(each) if FILTERS.intersection(each.opts) and not each.multiple else each
+                _with_check(each) if filters.intersection(each.opts) and not each.multiple else each
                 for each in command.params
             ]
 

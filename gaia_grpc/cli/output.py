@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, Any
 
 import typer.core
 
+from gaia_grpc.common.failure_causes import main_line
+
 if TYPE_CHECKING:
     from google.protobuf.message import Message
     from google.protobuf.timestamp_pb2 import Timestamp
@@ -125,8 +127,7 @@ def printable(text: str) -> str:
 
 def error_line(text: str) -> str:
     """Returns the line of an error that names its cause, cut for a table."""
-    lines = text.strip().splitlines() or [""]
-    line = (lines[-1] if lines[0].startswith("Traceback ") else lines[0]).strip()
+    line = main_line(text)
     return line if len(line) <= ERROR_WIDTH else line[: ERROR_WIDTH - 3] + "..."
 
 

@@ -48,7 +48,7 @@ def show_task(
             *([("payload", bytes_text(task.payload))] if task.payload else []),
             *([("payload", "(deleted by a full queue)")] if task.payload_evicted else []),
             ("result", bytes_text(task.result) or "-"),
-            ("last error", _error_text(task.last_error_type, task.last_error)),
+            *_error_rows(task),
         ),
         "",
     )
@@ -141,6 +141,12 @@ def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
         rows.append(("finished step", f"{step['step']}: {bytes_text(value.encode())}"))
     rows.append(("checkpoint", "" if steps else bytes_text(task.checkpoint)))
     return [(name, value) for name, value in rows if value]
+
+
+def _error_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
+    """Returns a row for each line of the last error. On a terminal, the table wraps long lines."""
+    first, *others = _error_text(task.last_error_type, task.last_error).splitlines()
+    return [("last error", first), *(("", each) for each in others)]
 
 
 def _error_text(error_type: str, error: str) -> str:

@@ -6,6 +6,7 @@ import json
 import re
 import sys
 from collections.abc import Sequence
+from functools import partial
 from operator import attrgetter
 from typing import Annotated
 
@@ -47,6 +48,7 @@ from gaia_grpc.cli.task_view import (
     state_text,
     usage_text,
 )
+from gaia_grpc.client._tasks._listing import check_options_applied
 from gaia_grpc.client.task_results import result_of
 from gaia_grpc.common.task_parts import MAX_CHILDREN
 from gaia_grpc.errors import ConfigError
@@ -64,15 +66,32 @@ def list_tasks(
     state: Annotated[str, typer.Option("--state", help=f"Only {STATES} ones.")] = "",
     task_type: Annotated[str, typer.Option("--type", help="Only with this type.")] = "",
     parent: Annotated[str, typer.Option(metavar="TASK_ID", help="Only this task's children.")] = "",
+    key: Annotated[
+        str | None, typer.Option("--key", help="Only with this idempotency key.")
+    ] = None,
+    newest_first: Annotated[
+        bool, typer.Option("--newest-first", help="Begin with the newest task.")
+    ] = False,
+    after: Annotated[
+        str, typer.Option(metavar="TASK_ID", help="Begin after this task: the next page.")
+    ] = "",
     limit: LimitOption = 100,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
     """List tasks by id."""
+    if key == "":  # an unset shell variable would otherwise list all tasks
+        raise ConfigError("--key is empty: fill it in, or leave it out")
     request = task_pb2.ListTasksRequest(
-        task_type=task_type, state=parse_state(state), parent_task_id=parent
+        task_type=task_type,
+        state=parse_state(state),
+        parent_task_id=parent,
+        idempotency_key=key,
+        newest_first=newest_first,
+        after_task_id=after,
     )
-    found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit)
+    check = partial(check_options_applied, request)
+    found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit, check)
     if json_output:
         print_json(found)
         return

@@ -407,6 +407,47 @@ def test_dead_letters_are_listed_and_requeued_by_the_kind_of_their_error(gaia: G
     assert gaia("tasks", "dead", "--type", "cli.dead")[1] == "no dead letters\n"
 
 
+def test_dead_letters_are_counted_listed_and_requeued_by_their_cause(gaia: Gaia) -> None:
+    session_id, only = register(gaia, "cli-causes"), ("--type", "cli.cause")
+    bug = fail_for_good(gaia, session_id, "cli.cause", "KeyError", "rubric\n\x9bsecond line")
+    outage = [
+        fail_for_good(gaia, session_id, "cli.cause", "OSError", f"GET https://a.example/{name}")
+        for name in ("anna", "ben")
+    ]
+    found = answer(gaia, "tasks", "dead", *only, "--by-cause", "--limit", "1", "--json")
+    [group] = found["causes"]
+    assert (group["count"], found["others"]) == (2, {"causes": 1, "count": 1})
+    cause = ("--cause", group["cause"])
+    shown = gaia("tasks", "dead", *only, "--limit", "1")[1]
+    assert re.search(rf"^{group['cause']} +2 +cli.cause +OSError: GET …\n.* rubric$", shown, re.M)
+    assert [
+        at["taskId"] for at in answer(gaia, "tasks", "dead", *cause, "--json")["tasks"]
+    ] == outage
+    for wrong in (
+        ["--cause", ""],
+        [*cause, "--dry-run"],
+        [*cause, "--account", "a"],
+        [*cause, bug],
+    ):
+        assert "--cause" in gaia("tasks", "requeue", *wrong)[2]
+    assert gaia("tasks", "requeue", *cause)[1] == "requeued 2 of 2 tasks\n"
+    assert re.search(r"KeyError: rubric\n +\S?second line\n", gaia("tasks", "get", bug)[1])
+    assert gaia("tasks", "requeue", "--failed", *only)[1] == "requeued 1 of 1 task\n"
+
+
+def test_tasks_are_listed_from_the_newest_and_by_key(gaia: Gaia) -> None:
+    ids = [gaia("tasks", "enqueue", "cli.key", "--key", f"cli-{at}")[1].split()[0] for at in "abc"]
+
+    def listed(*options: str) -> list[str]:
+        return [at["taskId"] for at in answer(gaia, "tasks", "list", *options, "--json")["tasks"]]
+
+    newest = ("--type", "cli.key", "--newest-first")
+    assert listed(*newest, "--limit", "1") == [ids[2]]
+    assert listed(*newest, "--after", ids[2]) == [ids[1], ids[0]]
+    assert listed("--key", "cli-b") == [ids[1]]
+    assert "--key is empty" in gaia("tasks", "list", "--key", "")[2]
+
+
 @pytest.mark.parametrize(
     ("arguments", "complaint"),
     [

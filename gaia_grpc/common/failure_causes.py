@@ -1,0 +1,108 @@
+"""Groups failed tasks by their cause, for the operator page and for `gaia tasks dead`.
+
+A cause is the task's type, its error's type, and its error's message without ids, numbers and URLs.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import AsyncIterable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+if TYPE_CHECKING:
+    from gaia.task.v1 import task_pb2
+
+MAX_CHARACTERS: Final = 300
+"""Of a message; later differences don't count."""
+ID_DIGITS: Final = 12
+GAP: Final = "…"
+LEAST_RANDOM_LETTERS: Final = 16
+
+_PART: Final = re.compile(
+    r"""(?P<address>(?:[\w+-]{1,20}+://|(?<![^\s'"(=])/)[^\s'"`<>]++)|[\w@+-]++""", re.ASCII
+)
+"""A URL, a path, or a word."""
+_ID: Final = re.compile(r"[0-9@]|\A[a-f]{8,}+\Z")
+_GAPS: Final = re.compile(rf"{GAP}(?:[ .,:/'\"]{{0,4}}+{GAP})++")
+"""Such as a time, an IP address, or a list of ids."""
+
+
+def main_line(error: str) -> str:
+    """Returns the line of an error that names its cause."""
+    lines = error.strip().splitlines() or [""]
+    return (lines[-1] if lines[0].startswith("Traceback ") else lines[0]).strip()
+
+
+def _general(part: re.Match[str]) -> str:
+    word = part[0]
+    return GAP if part["address"] or _ID.search(word) or _is_random(word) else word
+
+
+def _is_random(word: str) -> bool:
+    """A random id may have no digit. It has more capitals than the name of a class."""
+    if len(word) < LEAST_RANDOM_LETTERS or word.isupper():
+        return False
+    return 4 * sum(map(str.isupper, word)) > len(word)
+
+
+def _with_type(error_type: str, message: str) -> str:
+    return ": ".join(filter(None, (error_type, message[:MAX_CHARACTERS])))
+
+
+@dataclass(frozen=True, slots=True)
+class Cause:
+    cause_id: str
+    """The same in all processes, so that a link or a command can name the cause."""
+    task_type: str
+    text: str
+    example: str
+    """The same error with its ids, numbers and URLs."""
+
+
+def cause_of(task: task_pb2.Task) -> Cause:
+    """Returns the cause of the task's last error."""
+    error_type, message = task.last_error_type, main_line(task.last_error)
+    if error_type:
+        message = "" if message == error_type else message.removeprefix(f"{error_type}: ")
+    text = _with_type(error_type, _GAPS.sub(GAP, _PART.sub(_general, message)))
+    digest = hashlib.sha256(f"{task.task_type}\n{error_type}\n{text}".encode()).hexdigest()
+    return Cause(digest[:ID_DIGITS], task.task_type, text, _with_type(error_type, message))
+
+
+@dataclass(slots=True)
+class FailureGroup:
+    cause: Cause
+    """That of the first task."""
+    task_id: str
+    count: int = 0
+    is_uniform: bool = True
+
+    @property
+    def error(self) -> str:
+        """The cause. If all tasks have the same numbers, such as an HTTP status, it has them."""
+        return self.cause.example if self.is_uniform else self.cause.text
+
+    def fields(self) -> dict[str, str | int]:
+        """Returns the group as the socket and `--json` have it."""
+        return {
+            "cause": self.cause.cause_id,
+            "count": self.count,
+            "task_type": self.cause.task_type,
+            "error": self.error,
+            "example": self.cause.example,
+            "example_task_id": self.task_id,
+        }
+
+
+async def group_failures(tasks: AsyncIterable[task_pb2.Task]) -> list[FailureGroup]:
+    """Returns a group for each cause, the largest first. Each task is in one."""
+    groups: dict[str, FailureGroup] = {}
+    async for task in tasks:
+        cause = cause_of(task)
+        if (group := groups.get(cause.cause_id)) is None:
+            group = groups[cause.cause_id] = FailureGroup(cause, task.task_id)
+        group.count += 1
+        group.is_uniform &= cause.example == group.cause.example
+    return sorted(groups.values(), key=lambda group: -group.count)
