@@ -6,21 +6,14 @@ client id, which is the scope of request ids.
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from typing import Any
 
 from gaia.cluster.v1 import cluster_pb2
-from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import LINEARIZABLE, Client
-from gaia_grpc.errors import (
-    FailedPreconditionError,
-    InvalidArgumentError,
-    NotFoundError,
-    PermissionDeniedError,
-)
+from gaia_grpc.errors import InvalidArgumentError, PermissionDeniedError
 from gaia_grpc.web.access import OPERATOR, Visitor
 from gaia_grpc.web.config import WebConfig
 from gaia_grpc.web.json_form import plain
@@ -28,14 +21,13 @@ from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics import imports, own_classes, results, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question
-from gaia_grpc.web.topics.failures import failed_tasks, kind_of
+from gaia_grpc.web.topics.failures import requeue_group
 from gaia_grpc.web.topics.lessons import export_lessons, read_latest
 from gaia_grpc.web.topics.links import issue_links, read_address
 from gaia_grpc.web.topics.seats import read_seats
 
 CLIENT_ID = "gaia-web"
 SNOOZE_S = 300.0
-REQUEUED_AT_ONCE = 50
 READINGS: Mapping[str, Callable[[Client, Request, Names], Awaitable[dict[str, Any]]]] = {
     "export_lessons": export_lessons,
     "export_results": results.export_results,
@@ -144,26 +136,38 @@ async def _end_lesson(client: Client, visitor: Visitor, request: Request) -> dic
 
 
 async def _requeue(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
-    """Tries one task again, or all of a type that failed with one kind of error."""
+    """Tries one task again, or all of a type that failed with one cause."""
     if task_id := request.text("task_id"):
         answer = await client.tasks.requeue(task_id, request_id=request.text("request_id"))
         return {"task": plain(answer.task)}
     task_type = request.text("task_type", required=True)
     error = request.text("error", longest=MAX_TEXT)
-    failed = [each async for each in failed_tasks(client, task_type) if kind_of(each) == error]
-    at_once = asyncio.Semaphore(REQUEUED_AT_ONCE)
+    return await requeue_group(client, task_type, request.text("cause"), error)
 
-    async def requeue(task: task_pb2.Task) -> bool:
-        async with at_once:
-            try:
-                await client.tasks.requeue(task.task_id)
-            except (FailedPreconditionError, NotFoundError):
-                return False  # somebody else was quicker
-            return True
 
-    done = await asyncio.gather(*(requeue(each) for each in failed if not each.outcome_used))
-    skipped = len(failed) - len(done)
-    return {"requeued": sum(done)} | ({"skipped_children": skipped} if skipped else {})
+async def _cancel(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    answer = await client.tasks.cancel(
+        request.text("task_id", required=True),
+        request.text("reason", longest=MAX_TEXT),
+        request_id=request.text("request_id"),
+    )
+    return {"task": plain(answer.task)}
+
+
+async def _pause(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    answer = await client.tasks.pause(
+        request.text("task_type", required=True),
+        request.text("reason", longest=MAX_TEXT, required=True),
+        request_id=request.text("request_id"),
+    )
+    return {"pause": plain(answer.pause)}
+
+
+async def _resume(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
+    answer = await client.tasks.resume(
+        request.text("task_type", required=True), request_id=request.text("request_id")
+    )
+    return {"pause": plain(answer.pause)}
 
 
 async def _transfer(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:
@@ -198,4 +202,10 @@ TEACHER_ACTIONS: Mapping[str, Action] = {
     "put_own_class": own_classes.put_own_class,
     "delete_own_class": own_classes.delete_own_class,
 }
-OPERATOR_ACTIONS: Mapping[str, Action] = {"requeue": _requeue, "transfer": _transfer}
+OPERATOR_ACTIONS: Mapping[str, Action] = {
+    "requeue": _requeue,
+    "cancel": _cancel,
+    "pause": _pause,
+    "resume": _resume,
+    "transfer": _transfer,
+}

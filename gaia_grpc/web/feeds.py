@@ -33,6 +33,8 @@ LINGER_S = 10.0
 
 
 LEAST_PAUSE_S = 0.05
+LONGEST_PAUSE_S = 60.0
+PAUSE_PER_READ = 4
 RETRY_S = 1.0
 
 
@@ -94,6 +96,13 @@ class Feed(ABC):
     def replace(self, section: str, records: Mapping[str, Any]) -> None:
         """Sets all records of a section."""
         self.remove(section, *(self._records[section].keys() - records.keys()))
+        self.put(section, records)
+
+    def replace_in_order(self, section: str, records: Mapping[str, Any]) -> None:
+        """Like `replace`, but if the order of the keys changes, readers get a new snapshot."""
+        known = [each.key for each in sorted(self._records[section].values())]
+        if known != list(records):
+            self.remove(section, *known)
         self.put(section, records)
 
     def remove(self, section: str, *keys: str) -> None:
@@ -190,6 +199,15 @@ async def repeat(interval_s: float, *reads: Callable[[], Awaitable[None]]) -> No
         for read in reads:
             await poll(read)
         await asyncio.sleep(max(interval_s - (time.monotonic() - begin_s), LEAST_PAUSE_S))
+
+
+async def repeat_sparingly(interval_s: float, read: Callable[[], Awaitable[None]]) -> NoReturn:
+    """Like `repeat`, for a read that may cover many records: a long read gets a long pause."""
+    while True:
+        begin_s = time.monotonic()
+        has_answer = await poll(read)
+        pause_s = PAUSE_PER_READ * (time.monotonic() - begin_s) if has_answer else 0.0
+        await asyncio.sleep(max(interval_s, min(pause_s, LONGEST_PAUSE_S)))
 
 
 async def insist(read: Callable[[], Awaitable[None]]) -> None:

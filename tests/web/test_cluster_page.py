@@ -13,6 +13,7 @@ from gaia.task.v1 import task_pb2
 from playwright.async_api import expect
 
 from gaia_grpc.client import Client, Pause, Usage, Worker, current_job, task_filter
+from gaia_grpc.client.task_specs import new_task
 from tests.support.failed_flow import fail_flow
 from tests.support.waiting_flow import start_waiting_flow
 from tests.web.browser import check_access, use_sources, visit
@@ -62,15 +63,18 @@ async def fail_tasks(client: Client, task_type: str, *errors: str) -> None:
 
 async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None:
     wicked = "<img src=x onerror=document.title='broken'>"
-    await fail_tasks(site.client, "grade", "page is empty", "page is empty", wicked)
+    await fail_tasks(site.client, "grade", "page 3 is empty", "page 4 is empty", wicked)
     async with visit(site.browser, site.link("/cluster")) as operator:
         page = operator.page
         await expect(page.locator("h1")).to_have_text("All is running")
         await page.get_by_role("button", name="See why").click()
         await expect(page.locator(".why li")).to_have_text(
-            ["2 page is emptyTry 2 again", f"1 {wicked}Try 1 again"]
+            ["2 page … is emptyFor example: page 3 is emptyTry 2 again", f"1 {wicked}Try 1 again"]
         )
         await check_access(page)
+        await page.get_by_role("link", name="page … is empty").click()
+        await expect(page.locator(".error")).to_have_text(["page 4 is empty", "page 3 is empty"])
+        await page.go_back()
         await page.get_by_role("button", name="Try 2 again").click()
         await expect(page.locator(".why [role=status]")).to_have_text(
             "2 tasks are in the queue again."
@@ -128,12 +132,49 @@ async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
         await expect(page.locator("h1")).to_have_text("There is no task t-000000999999")
 
 
+async def test_any_task_is_reached_by_pages_or_its_key_and_can_be_cancelled(site: Site) -> None:
+    tasks = site.client.tasks
+    keys = [f"<b>essay</b> {number}" for number in range(201)]
+    added = await tasks.enqueue_batch([new_task("many", idempotency_key=each) for each in keys])
+    ids = [each.task_id for each in added.tasks]
+    async with visit(site.browser, site.link("/cluster")) as operator:
+        page = operator.page
+        await page.get_by_role("button", name="Pause many").click()
+        await page.get_by_label("Reason").fill("a bad prompt")
+        await check_access(page)
+        await page.keyboard.press("Enter")
+        await expect(page.locator(".concerns")).to_contain_text("many are paused: a bad prompt")
+        await page.get_by_role("button", name="Resume many").click()
+        await expect(page.get_by_role("button", name="Pause many")).to_be_visible()
+        assert not (await tasks.stats(by_type=True)).pauses
+
+        await page.get_by_role("link", name="many", exact=True).click()
+        await expect(page.locator("tbody th").first).to_have_text(ids[-1])
+        await page.get_by_role("link", name="Older").last.click()
+        await expect(page.locator("tbody th")).to_have_text(ids[:1])
+        await expect(page.locator("tbody")).to_contain_text(keys[0])
+        await check_access(page)
+        await page.get_by_role("link", name="Newer").first.click()
+        await expect(page.locator("tbody th").last).to_have_text(ids[1])
+        await expect(page.locator("tbody th").first).to_have_text(ids[-1])
+
+        await page.get_by_role("search").locator("input").fill(keys[7])
+        await page.keyboard.press("Enter")
+        await expect(page.locator("h1")).to_have_text(f"{ids[7]} Pending")
+        await page.get_by_role("button", name="Cancel task").click()
+        await expect(page.locator("h1")).to_have_text(f"{ids[7]} Cancelled")
+    await tasks.cancel_all(task_filter(task_type="many"))
+
+
 async def test_a_waiting_flow_names_its_signal_and_its_end(site: Site) -> None:
     flow = await start_waiting_flow(site.client)
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:
         page = operator.page
         await expect(page.locator(".waits p")).to_have_text(
             [re.compile(r"^Sleeps in first-day until .*\d"), re.compile("^Waits for verdict until")]
+        )
+        await expect(page.locator("#course tbody tr")).to_contain_text(
+            ["first-daySleepWaiting", "verdictSignalWaiting"]
         )
         await check_access(page)
         await page.locator("#children a").last.click()
@@ -149,7 +190,13 @@ async def test_a_failed_flow_leads_to_the_line_that_raised(site: Site) -> None:
         page = operator.page
         await expect(page.locator("#children h2")).to_have_text("Children 25 of 25 finished")
         await expect(page.locator("#children tbody tr")).to_have_count(20)
-        await expect(page.locator("#children pre")).to_contain_text(f"--parent {flow}")
+        await expect(page.locator("#children tbody tr").first).to_contain_text("marks[24]")
+        await expect(page.locator("#course tbody")).to_contain_text(
+            "marks25 children1 of 25 failed"
+        )
+        await page.get_by_role("link", name="All 25").click()
+        await expect(page.locator(".rows tbody tr")).to_have_count(25)
+        await page.go_back()
         await expect(page.locator(".properties")).to_contain_text("request-id: r-17")
         await expect(page.locator(".properties")).to_contain_text("Total cost0.25")
         await page.locator("#children a").first.click()

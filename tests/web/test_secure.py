@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
@@ -38,8 +39,8 @@ class Pages:
 
 
 @pytest.fixture
-async def pages(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Pages]:
-    async with serve_school() as peer:
+async def pages(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> AsyncIterator[Pages]:
+    async with serve_school(data_dir=str(tmp_path)) as peer:
         connect = Client.connect
 
         def connect_as_reader(targets: Any, **options: Any) -> Client:
@@ -167,3 +168,21 @@ async def test_a_reader_is_refused_a_requeue_of_many_tasks(pages):
     async with pages.visit("reader-rae-long-token") as socket:
         await socket.send(type="act", id="a", do="requeue", task_type="grade", error="timeout")
         assert (await socket.receive("done", "error", name="a"))["code"] == "PERMISSION_DENIED"
+
+
+async def test_only_an_operator_cancels_pauses_and_resumes_and_the_audit_names_them(pages):
+    request = task_pb2.EnqueueTaskRequest(task_type="grade")
+    task = (await pages.peer.tasks.EnqueueTask(request, **as_("pat"))).task
+    fields = {"task_id": task.task_id, "task_type": "grade", "reason": "a bad prompt"}
+    for token in ("reader-rae-long-token", "teacher-kim-token", "operator-pat-token"):
+        async with pages.visit(token) as socket:
+            for action in ("cancel", "pause", "resume"):
+                await socket.send(type="act", id=action, do=action, **fields)
+                answer = await socket.receive("done", "error", name=action)
+                assert answer.get("code") == (None if "operator" in token else "PERMISSION_DENIED")
+    audit = await pages.peer.access.ListAuditEvents(
+        access_pb2.ListAuditEventsRequest(), **as_("pat")
+    )
+    own = [each.method for each in audit.events if each.principal_id == "operator-pat-token"]
+    methods = {each.rpartition("/")[2] for each in own}
+    assert methods == {"CancelTask", "PauseTaskType", "ResumeTaskType"}

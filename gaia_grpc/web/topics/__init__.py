@@ -7,7 +7,7 @@
     seats.py         its seating plan
     classrooms.py    the classes, and whether they have a lesson now
     cluster.py       the peers, the queue, and hour.py: figures and events of the last hour
-    failures.py      why tasks of one type failed
+    failures.py      why tasks failed, and the requeue of one cause
     leads.py         the pause and pace of a set, as students get them
     lessons.py       the records of a class: one lesson, a term, and their export
     limits.py        limits and budgets of model work
@@ -22,7 +22,8 @@
     imports.py       reads the questions or names that a teacher brings
     sessions.py      AI sessions
     student.py       the visits to one student, in all classes
-    tasks.py         lists of tasks; one task; settings
+    task_lists.py    a page of the tasks that a filter finds
+    tasks.py         one task, with task_course.py: its steps, waits and children; settings
 
 All but `alerts` are feeds (see ../feeds.py), which sockets share.
 """

@@ -1,26 +1,32 @@
-"""Why tasks failed for good: tasks of one type with the same kind of error belong together."""
+"""Why tasks failed permanently, and the action that tries those of one cause again."""
 
 from __future__ import annotations
 
+import asyncio
 from collections import Counter
-from collections.abc import AsyncIterator, Mapping
-from typing import ClassVar
+from collections.abc import AsyncIterator, Callable, Mapping
+from typing import Any, ClassVar
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import LOCAL, Client
-from gaia_grpc.web.feeds import Feed, Shape, repeat
+from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
+from gaia_grpc.client.resources import Consistency
+from gaia_grpc.common.failure_causes import cause_of, group_failures
+from gaia_grpc.errors import FailedPreconditionError, NotFoundError
+from gaia_grpc.web.feeds import Feed, Shape, repeat_sparingly
 
 POLL_INTERVAL_S = 5.0
-MOST_READ = 20_000
 MOST_SHOWN = 20
-ERROR_LENGTH = 200
+PAGE_SIZE = 200
+"""Few enough that grouping a page does not hold up the other sockets."""
+REQUEUED_AT_ONCE = 50
+OLD_ERROR_LENGTH = 200
 
 
 class FailuresFeed(Feed):
-    """`failures` has the kinds of errors of one task type, the most frequent first, with counts."""
+    """`failures` has the most frequent causes, in this order, and `others` counts the rest."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {"failures": Shape.LIST}
+    sections: ClassVar[Mapping[str, Shape]] = {"failures": Shape.LIST, "others": Shape.ONE}
 
     def __init__(self, client: Client, task_type: str) -> None:
         super().__init__()
@@ -28,36 +34,61 @@ class FailuresFeed(Feed):
         self._task_type = task_type
 
     async def run(self) -> None:
-        await repeat(POLL_INTERVAL_S, self._read)
+        await repeat_sparingly(POLL_INTERVAL_S, self._read)
 
     async def _read(self) -> None:
-        counts = Counter(
-            [kind_of(each) async for each in failed_tasks(self._client, self._task_type)]
-        )
-        self.replace(
-            "failures",
-            {
-                error: {"error": error, "count": count}
-                for error, count in counts.most_common(MOST_SHOWN)
-            },
-        )
+        groups = await group_failures(_failed_tasks(self._client, self._task_type, LOCAL))
+        shown, others = groups[:MOST_SHOWN], groups[MOST_SHOWN:]
+        self.replace_in_order("failures", {each.cause.cause_id: each.fields() for each in shown})
+        count = sum(each.count for each in others)
+        self.put("others", {"": {"causes": len(others), "count": count}})
         self.complete()
 
 
-async def failed_tasks(client: Client, task_type: str) -> AsyncIterator[task_pb2.Task]:
-    """Yields the dead letters of one type, at most `MOST_READ`."""
-    read = 0
-    async for task in client.tasks.list(
-        state=task_pb2.TASK_STATE_FAILED, task_type=task_type, consistency=LOCAL
-    ):
-        yield task
-        read += 1
-        if read == MOST_READ:
-            return
+def _failed_tasks(
+    client: Client, task_type: str, consistency: Consistency
+) -> AsyncIterator[task_pb2.Task]:
+    return client.tasks.list(
+        state=task_pb2.TASK_STATE_FAILED,
+        task_type=task_type,
+        page_size=PAGE_SIZE,
+        consistency=consistency,
+    )
 
 
-def kind_of(task: task_pb2.Task) -> str:
-    """Returns the type and first line of a task's last error."""
-    line = next(iter(task.last_error.splitlines()), "")[:ERROR_LENGTH]
-    name = task.last_error_type
-    return line if not name or line.startswith(name) else f"{name}: {line}".removesuffix(": ")
+async def requeue_group(client: Client, task_type: str, cause: str, error: str) -> dict[str, Any]:
+    """Requeues the dead letters with the id of a cause, or else with an `error` of the feed."""
+    matches: Callable[[task_pb2.Task], bool] = (
+        (lambda task: cause_of(task).cause_id == cause)
+        if cause
+        else (lambda task: error in _errors_of(task))
+    )
+    counts, task_ids = Counter({"requeued": 0}), []
+    async for task in _failed_tasks(client, task_type, LINEARIZABLE):
+        if not matches(task):
+            continue
+        if task.outcome_used:
+            counts["skipped_children"] += 1
+        else:
+            task_ids.append(task.task_id)
+    for start in range(0, len(task_ids), REQUEUED_AT_ONCE):
+        batch = task_ids[start : start + REQUEUED_AT_ONCE]
+        counts.update(await asyncio.gather(*(_requeue(client, each) for each in batch)))
+    return dict(counts)
+
+
+async def _requeue(client: Client, task_id: str) -> str:
+    """Returns the field of the response that counts the task."""
+    try:
+        await client.tasks.requeue(task_id)
+    except (FailedPreconditionError, NotFoundError):
+        return "refused"  # its dependency has failed, or somebody else was quicker
+    return "requeued"
+
+
+def _errors_of(task: task_pb2.Task) -> tuple[str, ...]:
+    """Returns the forms of its error. The last one is what the feed had up to 0.8.0."""
+    cause, name = cause_of(task), task.last_error_type
+    line = next(iter(task.last_error.splitlines()), "")[:OLD_ERROR_LENGTH]
+    old = line if not name or line.startswith(name) else f"{name}: {line}".removesuffix(": ")
+    return cause.text, cause.example, old

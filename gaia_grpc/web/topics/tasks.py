@@ -1,4 +1,4 @@
-"""Lists of tasks, one task, and all settings: the tables below the operator page."""
+"""One task, and all settings, for the operator page."""
 
 from __future__ import annotations
 
@@ -12,14 +12,10 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.common.durations import is_same_value
 from gaia_grpc.common.task_parts import WAIT_TYPE, read_entries, read_steps
-from gaia_grpc.errors import (
-    InvalidArgumentError,
-    NotFoundError,
-    PermissionDeniedError,
-    UnimplementedError,
-)
-from gaia_grpc.web.feeds import Feed, Shape, repeat
+from gaia_grpc.errors import NotFoundError, PermissionDeniedError, UnimplementedError
+from gaia_grpc.web.feeds import Feed, Shape, repeat, repeat_sparingly
 from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.topics.task_course import course_of, group_children
 
 TASKS_INTERVAL_S = 2.0
 SETTINGS_INTERVAL_S = 5.0
@@ -32,30 +28,6 @@ MAX_STEP_CHARACTERS = 200
 CHILD_ORDER = ("TASK_STATE_FAILED", "TASK_STATE_CLAIMED", "TASK_STATE_UNSPECIFIED")
 COLUMNS = ("taskId", "taskType", "state", "retryCount", "updateTime", "lastError", "outcomeUsed")
 CONTENTS = ("payload", "result", "checkpoint")
-
-
-class TasksFeed(Feed):
-    """`tasks` has the first 200 tasks in a state, of a type and held by a session, by their ids."""
-
-    sections: ClassVar[Mapping[str, Shape]] = {"tasks": Shape.LIST}
-
-    def __init__(self, client: Client, state: str, task_type: str, claimed_by: str) -> None:
-        """Raises `InvalidArgumentError` for a state that does not exist."""
-        super().__init__()
-        self._client = client
-        self._filter = {"task_type": task_type, "claimed_by": claimed_by}
-        try:
-            self._state = task_pb2.TaskState.Value(f"TASK_STATE_{(state or 'unspecified').upper()}")
-        except ValueError as error:
-            raise InvalidArgumentError(f"state must be one like failed, not {state!r}") from error
-
-    async def run(self) -> None:
-        await repeat(TASKS_INTERVAL_S, self._read)
-
-    async def _read(self) -> None:
-        found = await _first_tasks(self._client, MOST_TASKS, state=self._state, **self._filter)
-        self.replace("tasks", found)
-        self.complete()
 
 
 async def _first_tasks(client: Client, count: int, **selection: Any) -> dict[str, Any]:
@@ -71,10 +43,11 @@ class TaskFeed(Feed):
     """One task, read with the visitor's rights. All sections are null if there is no such task.
 
     `task` has its history; `contents` and `output` have its bytes in a form for people; `related`
-    has its parent, dependencies, first children and waits; `why` says which sessions would get it.
+    has its parent, dependencies, first children and waits; `why` says which sessions would get it;
+    `course` has its steps, waits and children in the order of time.
     """
 
-    sections = dict.fromkeys(("task", "contents", "output", "related", "why"), Shape.ONE)
+    sections = dict.fromkeys(("task", "contents", "output", "related", "why", "course"), Shape.ONE)
 
     def __init__(self, client: Client, task_id: str) -> None:
         super().__init__()
@@ -83,9 +56,10 @@ class TaskFeed(Feed):
         self._seen: task_pb2.Task | None = None
         self._rows: dict[str, dict[str, Any]] = {}
         self._may_read_output = True
+        self._entries: list[dict[str, Any]] = []
 
     async def run(self) -> None:
-        await repeat(TASKS_INTERVAL_S, self._read)
+        await repeat_sparingly(TASKS_INTERVAL_S, self._read)
 
     async def _read(self) -> None:
         try:
@@ -99,17 +73,26 @@ class TaskFeed(Feed):
                 task = (await self._client.tasks.get(self._task_id)).task
                 contents = {name: readable(getattr(task, name)) for name in CONTENTS}
                 contents["steps"] = readable(b"".join(map(_step_line, read_steps(task.checkpoint))))
-                if read_entries(task.checkpoint):  # the steps show it in a better form
+                self._entries = read_entries(task.checkpoint)
+                if self._entries:  # the steps show it in a better form
                     contents["checkpoint"] = readable(b"")
                 task.payload = task.result = task.checkpoint = b""
                 self.put("task", {"": plain(task)})
                 self.put("contents", {"": contents})
-                self._seen = why.task
+            # The end of a child changes its parent's counts, but its claim does not.
+            if why.task != self._seen or why.task.open_child_count:
+                await self._read_course(why.task)
+            self._seen = why.task
             self.put("why", {"": {key: each for key, each in plain(why).items() if key != "task"}})
         except NotFoundError:
             for section in self.sections:
                 self.replace(section, {})
         self.complete()
+
+    async def _read_course(self, task: task_pb2.Task) -> None:
+        children = self._client.tasks.list(parent=task, page_size=MOST_TASKS, consistency=LOCAL)
+        groups = await group_children(children) if task.child_count else {}
+        self.put("course", {"": course_of(self._entries, groups)})
 
     async def _read_output(self) -> None:
         output = bytearray()

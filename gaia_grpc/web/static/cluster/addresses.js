@@ -1,9 +1,12 @@
 // The addresses of one task, and of the tasks that a filter finds.
 import { cell, inCell } from "../cell.js";
 
+// `before` and `after` are ids: the page has the tasks that are next older, or next newer.
+const FIELDS = ["task_type", "claimed_by", "parent", "key", "cause", "before", "after"];
+
 export const taskAddress = (taskId) => inCell(`/cluster/tasks/${encodeURIComponent(taskId)}`);
 
-// `filter` has `state`, `task_type` and `claimed_by`. An empty state is all, and none is "failed".
+// `filter` has `state` and any of `FIELDS`. An empty state is all, and none is "failed".
 export function tasksAddress({ state = "", ...others }) {
   const given = Object.entries({ ...others, cell }).filter(([, value]) => value);
   return `/cluster/tasks?${new URLSearchParams([["state", state], ...given])}`;
@@ -11,5 +14,5 @@ export function tasksAddress({ state = "", ...others }) {
 
 export function filterIn(search) {
   const given = new URLSearchParams(search);
-  return { state: given.get("state") ?? "failed", task_type: given.get("task_type") ?? "", claimed_by: given.get("claimed_by") ?? "" };
+  return { state: given.get("state") ?? "failed", ...Object.fromEntries(FIELDS.map((name) => [name, given.get(name) ?? ""])) };
 }

@@ -1,6 +1,7 @@
 // What the operator page knows: the socket's records.
 import { signal } from "@preact/signals";
 import { merge } from "../socket.js";
+import { dateOf, exactTimeOf } from "../words.js";
 
 const HOUR_MS = 3600000;
 export const APART_MS = 60000; // log time and wall time differ after an outage
@@ -58,17 +59,17 @@ export function followCluster(socket) {
 }
 
 // Follows one list for as long as a component shows it. Returns a function that ends it.
+// `into` gets the fields of the messages; it is null until the first one. After an error, the list is empty.
 export function followList(socket, request, section, into) {
   into.value = null;
   return socket.subscribe(request, (message) => {
-    if (message.type === "snapshot") into.value = message[section];
-    else if (message.type === "error") into.value = []; // a filter from the address may be nonsense
-    else if (message[section]) into.value = replaceIn(into.value, message[section]);
+    const known = message.type === "changed" ? into.value : { [section]: [] };
+    into.value = { ...known, ...message, [section]: replaceIn(known[section], message[section] ?? []) };
   });
 }
 
 function replaceIn(known, changed) {
-  const idOf = (each) => each.taskId ?? each.name ?? each.error;
+  const idOf = (each) => each.taskId ?? each.name ?? each.cause;
   const next = new Map(known.map((each) => [idOf(each), each]));
   for (const each of changed) next.set(idOf(each), each);
   return [...next.values()];
@@ -76,3 +77,13 @@ function replaceIn(known, changed) {
 
 // Milliseconds since a log time, such as "2026-12-18T09:21:58Z"; 0 without one.
 export const ageOf = (timestamp) => (timestamp && now.value ? Math.max(now.value - Date.parse(timestamp), 0) : 0);
+
+// Returns the state of a task as a key of `words.states`.
+export const stateOf = (task) => (task.state ?? "removed").replace("TASK_STATE_", "").toLowerCase();
+
+// Returns a log time for people, with its date if it is over 12 hours ago.
+export const momentOf = (time) => `${ageOf(time) > 12 * HOUR_MS ? `${dateOf(wallOf(time))} ` : ""}${exactTimeOf(wallOf(time))}`;
+
+export const typeNames = () => (cluster.value?.queue.types ?? []).map((each) => each.taskType);
+export const holderIds = () => [...(sessions.value?.values() ?? [])].filter((each) => each.claimedTasks).map((each) => each.sessionId);
+export const nameOf = (sessionId) => sessions.value?.get(sessionId)?.name ?? sessionId;

@@ -41,7 +41,7 @@ export function Page({ parts: [table, taskId], socket, state, go }) {
           ([name, text]) => html`<a key=${name} href=${inCell(name ? `/cluster/${name}` : "/cluster")} aria-current=${name === (table ?? "") ? "page" : null}>${text}</a>`,
         )}
       </nav>
-      <${Search} go=${go} />
+      <${Search} socket=${socket} go=${go} />
       <span class=${state.value.connected ? "live" : "live lost"} role="status">${state.value.connected ? common.live : common.connecting}</span>
       <${Clock} />
     </header>
@@ -57,7 +57,7 @@ function Overview({ socket, peers }) {
     <div>
       <${LastHour} hour=${hour} events=${events} hasLeader=${!peers.areReplicas} />
       <${Apps} />
-      <${Tasks} socket=${socket} types=${queue.types ?? []} />
+      <${Tasks} socket=${socket} types=${queue.types ?? []} pauses=${queue.pauses ?? []} />
       <${Limits} />
     </div>
     <div>

@@ -1,28 +1,41 @@
-// Finds a task by its id or number, and tasks by their type or by the session that holds them.
+// Finds a task by its id, number or idempotency key, and tasks by their type or by the session that holds them.
 import { html } from "../html.js";
 import { cluster as words } from "../words.js";
 import { taskAddress, tasksAddress } from "./addresses.js";
-import { cluster, sessions } from "./data.js";
+import { sessions, typeNames } from "./data.js";
 
-const NUMBER = /^(?:t-)?(\d{1,20})$/i;
+const NUMBER = /^(t-)?(\d{1,20})$/i;
 
-export function Search({ go }) {
-  const types = (cluster.value?.queue.types ?? []).map((each) => each.taskType);
+// Returns the address of the task with this key, or of the list if several have it; "" if none has.
+function findKey(socket, key) {
+  return new Promise((resolve) => {
+    const end = socket.subscribe({ topic: "tasks", idempotency_key: key }, ({ tasks = [] }) => {
+      end();
+      resolve(tasks.length > 1 ? tasksAddress({ key }) : tasks.length ? taskAddress(tasks[0].taskId) : "");
+    });
+  });
+}
+
+export function Search({ socket, go }) {
+  const types = typeNames();
   const known = [...(sessions.value?.values() ?? [])];
-  const addressOf = (text) => {
+  const addressOf = async (text) => {
     if (types.includes(text)) return tasksAddress({ task_type: text });
-    const [, number] = NUMBER.exec(text) ?? [];
-    if (number) return taskAddress(`t-${number.replace(/^0+/, "").padStart(12, "0")}`);
     const session = known.find((each) => [each.name, each.sessionId].includes(text));
     if (session) return tasksAddress({ claimed_by: session.sessionId });
+    // A key may be a number, or a part of a type. It goes first, since the others have a longer form.
+    const [, prefix, number] = NUMBER.exec(text) ?? [];
+    const ofKey = !prefix && (await findKey(socket, text));
+    if (ofKey) return ofKey;
+    if (number) return taskAddress(`t-${number.replace(/^0+/, "").padStart(12, "0")}`);
     const alike = types.filter((type) => type.toLowerCase().includes(text.toLowerCase()));
     return alike.length === 1 ? tasksAddress({ task_type: alike[0] }) : "";
   };
-  const find = (event) => {
+  const find = async (event) => {
     event.preventDefault();
     const field = event.target.elements.text;
-    const address = field.value.trim() && addressOf(field.value.trim());
-    if (address) return void (event.target.reset(), go(address));
+    const address = field.value.trim() && (await addressOf(field.value.trim()));
+    if (address) return void (field.form.reset(), go(address));
     field.setCustomValidity(words.nothingFound);
     field.reportValidity();
   };

@@ -1,0 +1,97 @@
+"""One page of the tasks that a filter finds."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import ClassVar
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client import LOCAL, Client
+from gaia_grpc.common.failure_causes import cause_of
+from gaia_grpc.errors import InvalidArgumentError, UnimplementedError
+from gaia_grpc.web.feeds import Feed, Shape, repeat_sparingly
+from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.messages import MAX_TEXT, Request
+
+POLL_INTERVAL_S = 2.0
+MOST_TASKS = 200
+
+
+@dataclass(frozen=True, slots=True)
+class TaskSelection:
+    """The fields of a subscription. An empty one matches all tasks."""
+
+    state: task_pb2.TaskState.ValueType
+    task_type: str
+    claimed_by: str
+    parent: str
+    key: str
+    cause: str
+    newest_first: bool
+    after: str
+
+
+def read_selection(request: Request) -> TaskSelection:
+    """Raises `InvalidArgumentError` for a state that does not exist."""
+    cause = request.text("cause")
+    word = "failed" if cause else request.text("state")
+    try:
+        state = task_pb2.TaskState.Value(f"TASK_STATE_{(word or 'unspecified').upper()}")
+    except ValueError as error:
+        raise InvalidArgumentError(f"state must be one like failed, not {word!r}") from error
+    return TaskSelection(
+        state=state,
+        task_type=request.text("task_type"),
+        claimed_by=request.text("claimed_by"),
+        parent=request.text("parent_task_id"),
+        key=request.text("idempotency_key", longest=MAX_TEXT),
+        cause=cause,
+        newest_first=request.flag("newest_first"),
+        after=request.text("after_task_id"),
+    )
+
+
+class TasksFeed(Feed):
+    """`tasks` has up to 200 tasks. `page` says whether more follow, and in which order they are."""
+
+    sections: ClassVar[Mapping[str, Shape]] = {"tasks": Shape.LIST, "page": Shape.ONE}
+
+    def __init__(self, client: Client, selection: TaskSelection) -> None:
+        super().__init__()
+        self._client = client
+        self._selection = selection
+
+    async def run(self) -> None:
+        await repeat_sparingly(POLL_INTERVAL_S, self._read)
+
+    async def _read(self) -> None:
+        newest_first = self._selection.newest_first
+        try:
+            found = await self._find(newest_first)
+        except UnimplementedError:  # during an upgrade, an older peer still lists the oldest tasks
+            found = await self._find(newest_first := False)
+        self.replace_in_order("tasks", {each.task_id: plain(each) for each in found[:MOST_TASKS]})
+        self.put("page", {"": {"has_more": len(found) > MOST_TASKS, "newest_first": newest_first}})
+        self.complete()
+
+    async def _find(self, newest_first: bool) -> list[task_pb2.Task]:
+        """Returns the tasks of the page, and the next one."""
+        wanted, found = self._selection, []
+        async for task in self._client.tasks.list(
+            state=wanted.state,
+            task_type=wanted.task_type,
+            claimed_by=wanted.claimed_by,
+            parent=wanted.parent,
+            idempotency_key=wanted.key or None,
+            newest_first=newest_first,
+            after=wanted.after,
+            page_size=MOST_TASKS + 1,
+            consistency=LOCAL,
+        ):
+            if not wanted.cause or cause_of(task).cause_id == wanted.cause:
+                found.append(task)
+            if len(found) > MOST_TASKS:
+                break
+        return found

@@ -1,0 +1,55 @@
+"""The order and the names of a task's steps, waits and children."""
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.common.task_parts import WAIT_TYPE
+from gaia_grpc.web.topics.task_course import MOST_ROWS, course_of, group_children
+
+
+async def groups_of(*children):
+    async def tasks():
+        for key, state, end_s in children:
+            yield task_pb2.Task(
+                task_id=key,
+                idempotency_key=key,
+                task_type=WAIT_TYPE if "//" in key else "mark",
+                state=f"TASK_STATE_{state}",
+                update_time={"seconds": end_s},
+            )
+
+    return await group_children(tasks())
+
+
+def event(kind, name):
+    return {"step": f"{name}#{kind}", "value": None, "event": kind, "name": name}
+
+
+async def test_the_checkpoint_gives_the_order_and_what_it_lacks_follows_by_its_end():
+    groups = await groups_of(
+        ("marks/0/a", "CANCELLED", 1),
+        ("marks:after-1/0/a", "COMPLETED", 2),
+        ("marks:after-1/1/b", "FAILED", 3),
+        ("verdict//signal", "SCHEDULED", 4),
+        ("slow/0/a", "COMPLETED", 9),
+        ("nap//sleep", "COMPLETED", 5),
+    )
+    entries = [{"step": "load", "value": 1}, event("map", "marks"), event("error", "mail")]
+    rows = course_of([event("retry", ""), *entries], groups)["rows"]
+    assert [(at["kind"], at["name"], at["state"].removeprefix("TASK_STATE_")) for at in rows] == [
+        ("step", "load", "COMPLETED"),
+        ("children", "marks:after-1", "FAILED"),
+        ("step", "mail", "FAILED"),
+        ("children", "marks", "CANCELLED"),
+        ("sleep", "nap", "COMPLETED"),
+        ("children", "slow", "COMPLETED"),
+        ("signal", "verdict", "SCHEDULED"),
+    ]
+    marks = rows[1]
+    assert (marks["count"], marks["failed"], marks["end_ms"]) == (2, 1, 3_000)
+    assert marks["task_id"] == "marks:after-1/1/b"
+
+
+def test_a_long_or_odd_checkpoint_gives_its_last_rows():
+    steps = [{"step": f"\ud800{number}", "value": 0} for number in range(MOST_ROWS + 3)]
+    course = course_of([{"step": "x", "value": 0, "event": [], "name": {}}, *steps], {})
+    assert (course["earlier"], course["rows"][0]["name"]) == (3, "?3")

@@ -1,0 +1,90 @@
+"""The feeds of failures and of task lists, on a peer within the test."""
+
+from string import ascii_lowercase
+
+import pytest
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client import Client
+from gaia_grpc.client.task_specs import new_task
+from gaia_grpc.errors import UnimplementedError
+from gaia_grpc.state.tasks.queries import TaskQueries
+from gaia_grpc.web.messages import Request
+from gaia_grpc.web.topics import task_lists
+from gaia_grpc.web.topics.failures import FailuresFeed, requeue_group
+from gaia_grpc.web.topics.task_lists import TasksFeed, read_selection
+from tests.support.served_peer import serve_peer
+
+
+@pytest.fixture
+async def client():
+    async with serve_peer() as peer, Client.connect([peer.address]) as connected:
+        yield connected
+
+
+async def fail(client, *errors):
+    await client.tasks.enqueue_batch([new_task("mark", max_retries=0) for _ in errors])
+    name = f"worker-{(await client.tasks.stats()).enqueued_total}"
+    session = (await client.sessions.register(name, max_concurrent_tasks=len(errors))).session
+    claimed = (await client.tasks.claim(session.session_id, max_tasks=len(errors))).tasks
+    for task, error in zip(claimed, errors, strict=True):
+        await client.tasks.fail(task, error=error, error_type="OSError")
+    return [each.task_id for each in claimed]
+
+
+async def read(feed):
+    await feed._read()
+    return feed.read(0)[0]
+
+
+async def page_of(client, **fields):
+    found = await read(TasksFeed(client, read_selection(Request(fields))))
+    return [each["taskId"] for each in found["tasks"]], found["page"]
+
+
+async def test_the_largest_cause_is_first_and_the_others_are_counted(client):
+    feed = FailuresFeed(client, "mark")
+    await fail(client, *(f"bug {letter}" for letter in ascii_lowercase[:22]), "GET http://a/0")
+    await read(feed)
+    await fail(client, "bug c", "GET http://a/1", "GET http://a/2")
+    found = await read(feed)
+    groups = [(each["count"], each["error"]) for each in found["failures"]]
+    assert groups[:3] == [(3, "OSError: GET …"), (2, "OSError: bug c"), (1, "OSError: bug a")]
+    assert (len(groups), found["others"]) == (20, {"causes": 3, "count": 3})
+
+
+async def test_a_group_is_listed_by_pages_and_requeued_alone(client, monkeypatch):
+    monkeypatch.setattr(task_lists, "MOST_TASKS", 2)
+    ids = await fail(client, "essay 1", "a bug", "essay 2", "a bug", "essay 3")
+    cause = (await read(FailuresFeed(client, "mark")))["failures"][0]["cause"]
+    first, page = await page_of(client, cause=cause, newest_first=True)
+    assert (first, page["has_more"]) == ([ids[4], ids[2]], True)
+    rest, page = await page_of(client, cause=cause, newest_first=True, after_task_id=first[-1])
+    assert (rest, page["has_more"]) == ([ids[0]], False)
+    assert await requeue_group(client, "mark", cause, "") == {"requeued": 3}
+    assert (await page_of(client, state="failed"))[0] == [ids[1], ids[3]]
+
+
+async def test_a_requeue_may_name_the_error_as_the_feed_has_it_or_had_it(client):
+    long = "word " * 50
+    await fail(client, "essay 1", "essay 2", "essay 3", long)
+    for error, count in (("essay 1", 1), ("essay …", 2), (long[:200], 1)):
+        assert await requeue_group(client, "mark", "", f"OSError: {error}") == {"requeued": count}
+
+
+async def test_an_older_peer_gives_an_error_instead_of_other_tasks(monkeypatch):
+    list_page = TaskQueries.list_page
+
+    def as_released(self, body, now_ms):
+        for name in ("newest_first", "idempotency_key", "after_task_id"):
+            body.ClearField(name)
+        return list_page(self, body, now_ms)
+
+    monkeypatch.setattr(TaskQueries, "list_page", as_released)
+    async with serve_peer() as peer, Client.connect([peer.address]) as client:
+        ids = await fail(client, "a", "b")
+        for option in ({"idempotency_key": "k"}, {"newest_first": True}, {"after": ids[0]}):
+            with pytest.raises(UnimplementedError, match=r"older than 0\.9\.0"):
+                await anext(client.tasks.list(state=task_pb2.TASK_STATE_FAILED, **option))
+        oldest_first = {"has_more": False, "newest_first": False}
+        assert await page_of(client, newest_first=True) == (ids, oldest_first)
