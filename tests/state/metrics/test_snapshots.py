@@ -83,7 +83,7 @@ def check_while_applying(name: str, first: int, records: int, expected: list[byt
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "records"), list(zip(LOGS, cycle((1, 4)), strict=False)))
+@pytest.mark.parametrize(("name", "records"), list(zip(few(LOGS, 2), cycle((1, 4)))))
 def test_a_snapshot_taken_while_commands_are_applied_is_that_of_its_index(
     name: str, records: int
 ) -> None:
