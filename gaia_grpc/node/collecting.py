@@ -6,22 +6,30 @@ still together. Records have no reference cycles, so they are freed without a co
 long collection, all objects that remain are therefore left out of later ones (`gc.freeze`).
 
 Frozen objects with reference cycles are never freed. Those are at most the calls and streams that
-were open at the time. It only happens if the state has grown by some 100,000 objects since the last
+were open at the time. It only happens if some 50,000 objects of the state are new since the last
 time; with a small state, nothing is frozen.
 
 By default Python collects after 700 new objects, fewer than a few calls in flight hold. It would
 visit the objects of each call several times, and find no garbage.
+
+Python subtracts each freed object from its count of new ones. Once a table drops as many records as
+it adds, collections become rare, and each visits most of the table. So `run` counts the young
+objects themselves.
 """
 
 from __future__ import annotations
 
+import asyncio
 import gc
 import time
 from collections.abc import Callable, Mapping
 
 LONG_NS = 15_000_000
-THRESHOLDS = (5_000, 2, 4)
-"""A full collection comes after about as many new objects as with Python's (700, 10, 10)."""
+THRESHOLDS = (5_000, 1, 2)
+"""A full collection comes after about 50,000 new objects, which take about `LONG_NS`."""
+MAX_YOUNG = 40_000
+"""More than the open calls of a thousand devices hold, which are freed without a collection."""
+COUNT_EVERY_S = 0.2
 _FULL = 2
 
 
@@ -44,6 +52,20 @@ class ShortCollections:
         """Stops the watch on collections. Frozen objects stay frozen."""
         gc.callbacks.remove(self._on_collection)
         gc.set_threshold(*self._usual)
+
+    async def run(self) -> None:
+        """Calls `limit_young` until it is cancelled; seldom while the process is idle."""
+        due_s = 0.0
+        while True:
+            await asyncio.sleep(COUNT_EVERY_S)
+            if (used_s := time.thread_time()) >= due_s:
+                due_s = used_s + COUNT_EVERY_S / 2
+                self.limit_young()
+
+    def limit_young(self) -> None:
+        """Collects if there are many young objects, however many old ones were freed."""
+        if sum(len(gc.get_objects(generation)) for generation in range(_FULL)) > MAX_YOUNG:
+            gc.collect()
 
     def _on_collection(self, phase: str, info: Mapping[str, int]) -> None:
         if info["generation"] != _FULL:

@@ -59,6 +59,7 @@ async def serve(config: PeerConfig, clock: Clock | None = None) -> int:
     keep_what_is_loaded()
     collections = ShortCollections()
     collections.install()
+    counting = loop.create_task(collections.run())
     try:
         await PeerServer(config, clock, owns_process=True).run(stop)
     except ConfigError as error:
@@ -69,6 +70,7 @@ async def serve(config: PeerConfig, clock: Clock | None = None) -> int:
         log.error("peer failed", exc_info=error)
         return _complain(f"internal error ({type(error).__name__}), see the log", EXIT_FAILURE)
     finally:
+        counting.cancel()
         collections.remove()
         for number in (signal.SIGTERM, signal.SIGINT):
             loop.remove_signal_handler(number)

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
 import gc
+from collections import deque
 from collections.abc import Iterator
 
 import pytest
 
-from gaia_grpc.node.collecting import LONG_NS, THRESHOLDS, ShortCollections
+from gaia_grpc.node import collecting
+from gaia_grpc.node.collecting import LONG_NS, MAX_YOUNG, THRESHOLDS, ShortCollections
 
 
 class Clock:
@@ -71,6 +74,28 @@ def test_after_a_short_collection_all_goes_on(collections: ShortCollections, clo
     clock.step_ns = LONG_NS - 1
     gc.collect()
     assert (collections.frozen, gc.get_freeze_count()) == (0, before)
+
+
+async def test_a_table_that_drops_as_much_as_it_adds_leaves_few_young_objects(
+    collections: ShortCollections, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def most_young() -> int:
+        gc.collect()
+        counts = []
+        for _ in range(12):
+            records.extend([number] for number in range(MAX_YOUNG // 4))
+            await asyncio.sleep(0)
+            counts.append(len(gc.get_objects(0)) + len(gc.get_objects(1)))
+        return max(counts)
+
+    records = deque(([number] for number in range(3 * MAX_YOUNG)), maxlen=3 * MAX_YOUNG)
+    assert await most_young() > 2 * MAX_YOUNG, "Python alone does not collect them"
+    monkeypatch.setattr(collecting, "COUNT_EVERY_S", 0)
+    counting = asyncio.create_task(collections.run())
+    try:
+        assert await most_young() < 1.5 * MAX_YOUNG
+    finally:
+        counting.cancel()
 
 
 @pytest.mark.slow
