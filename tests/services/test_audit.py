@@ -30,6 +30,7 @@ from gaia_grpc.services.access.audit import AuditLog
 from gaia_grpc.services.access.audit_subjects import NAME_AGAIN_S, NamedStudents, target_of
 from gaia_grpc.services.port.reading import LARGE_BYTES
 from tests.services.test_access import BATCH
+from tests.state.lines import counted_lines
 from tests.support.fake_node import FakeNode
 from tests.support.secure_peer import as_, serve_school
 from tests.support.served_peer import TIMEOUT_S, ServedPeer, eventually, failure_of
@@ -197,6 +198,26 @@ async def test_old_lines_are_deleted_and_a_full_disk_stops_nothing(
     await audit.write()
     assert audit.dropped == 1
     await audit.close()
+
+
+async def test_deleting_ten_times_the_lines_takes_no_more_of_the_event_loop(tmp_path):
+    async def most_lines(stored):
+        node, folder = FakeNode({"access.audit_retention": "2d"}), tmp_path / str(stored)
+        audit, counts = AuditLog(folder, node), []
+        for _ in range(6):
+            line = node.status().elapsed_ms, access_pb2.AuditEvent(method="m")
+            audits.append_lines(folder, "n1", [line] * stored)
+            node.advance(DAY_MS)
+            await node.propose(ADVANCE, timeout_s=1)
+            audit.note(access_pb2.AuditEvent(method="m"))
+            with counted_lines(within="gaia_grpc") as lines:
+                await audit.write()
+            counts.append(lines.count)
+        await audit.close()
+        assert len(list(folder.glob("*.jsonl"))) == 3
+        return max(counts)
+
+    assert await most_lines(1_000) <= 1.2 * await most_lines(100)
 
 
 async def test_the_retention_of_lines_is_a_setting(tmp_path: Path) -> None:

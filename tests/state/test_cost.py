@@ -5,7 +5,6 @@ work is counted in executed lines, so the test does not depend on the machine.
 """
 
 import random
-import sys
 from itertools import count
 
 import pytest
@@ -18,6 +17,7 @@ from gaia_grpc.state.windows.packing import pack_batch
 from gaia_grpc.state.windows.student_window import SUMMED
 from tests.state.access.school import APP, School, digest
 from tests.state.answers.sets import CHOICE, NUMBER, OPEN, SWITCHES
+from tests.state.lines import counted_lines
 from tests.state.metrics.lessons import MAX_FUTURE_MS, ROOM
 
 pytestmark = pytest.mark.slow
@@ -355,24 +355,12 @@ BODIES = {
 
 def lines_of(world, kind, body):
     """Applies a command; returns how many lines of Python that took."""
-    lines = 0
-
-    def trace(frame, event, argument):
-        nonlocal lines
-        lines += 1
-        return trace
-
     command = command_pb2.Command(**{kind: body})
-    before = sys.gettrace()
-    with world.caller("door" if kind.startswith("sign_") else "pat"):
-        sys.settrace(trace)
-        try:
-            result = world.apply(command)
-        finally:
-            sys.settrace(before)
+    with world.caller("door" if kind.startswith("sign_") else "pat"), counted_lines() as lines:
+        result = world.apply(command)
     assert not result.HasField("refusal"), result.refusal
     assert not any(each.reason for each in result.publish.results), result
-    return lines
+    return lines.count
 
 
 def grows(few, many):

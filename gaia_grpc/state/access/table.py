@@ -8,12 +8,12 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import islice
 from typing import Final
 
 from gaia.access.v1 import access_pb2
 from gaia.command.v1 import command_pb2, query_pb2
 
-from gaia_grpc.common.ids import SIGNED_IN
 from gaia_grpc.common.shift import Shift
 from gaia_grpc.state.access.invitations import Invitations, check_digest, check_time_known
 from gaia_grpc.state.access.lms import LmsTable
@@ -29,6 +29,12 @@ from gaia_grpc.state.access.record import (
     decode_principal,
     moved_end_ms,
     signed_in_id,
+)
+from gaia_grpc.state.access.sign_ins import (
+    REMOVED_AT_ONCE,
+    STEPWISE_SIGN_OUT_LEVEL,
+    SignIns,
+    signs_in,
 )
 from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import (
@@ -67,6 +73,7 @@ class AccessTable:
         self._credentials: dict[int, tuple[Principal, Credential]] = {}
         self._tokens: dict[bytes, int] = {}
         """SHA-256 of a token -> number of its credential."""
+        self._sign_ins = SignIns()
         self._invitations = Invitations(context, self._check_secure)
         self._lms = LmsTable(context, self._check_secure)
         self.commands: Mapping[str, CommandHandler] = {
@@ -220,7 +227,7 @@ class AccessTable:
             )
         check_time_known(self._context)
         principal_id = signed_in_id(body.teacher_id)
-        ended = [each for each in self._signed_out() if each.principal_id != principal_id]
+        ended = self._signed_out(but=principal_id)
         known = self._principals.get(principal_id)
         if known is None:
             self._check_room(leaving=len(ended))
@@ -250,15 +257,20 @@ class AccessTable:
         """Ends the token of a sign-in. That of a link stays: only an operator could replace it."""
         self._check_secure()
         found = self._credentials.get(self._tokens.get(body.token_sha256, 0))
-        if found is not None and _signs_in(known := found[0]):
+        if found is not None and signs_in(known := found[0]):
             left = tuple([each for each in known.credentials if each is not found[1]])
             self._store(replace(known, credentials=left))
         return command_pb2.CommandResult()
 
-    def _signed_out(self) -> list[Principal]:
-        """Returns the principals of sign-ins that have no valid token left."""
-        found = [self._principals[each] for each in self._ids[bisect_left(self._ids, SIGNED_IN) :]]
-        return [each for each in found if _signs_in(each) and not self._alive(each)]
+    def _signed_out(self, but: str) -> list[Principal]:
+        """Returns the next principals to remove: those of sign-ins without a valid token."""
+        context, most = self._context, None
+        if context.feature_level >= STEPWISE_SIGN_OUT_LEVEL:
+            # After the limit was lowered, it takes more to make room for one.
+            excess = len(self._ids) - context.settings.integer("access.max_principals")
+            most = max(REMOVED_AT_ONCE, excess + 1)
+        ended = (each for each in self._sign_ins.ended(context.now_ms) if each != but)
+        return [self._principals[each] for each in sorted(islice(ended, most))]
 
     def postpone_ends(self, length_ms: int) -> None:
         """Lengthens all tokens and invitations that have an end and have not reached it."""
@@ -394,6 +406,7 @@ class AccessTable:
         for each in record.credentials:
             self._credentials[each.number] = (record, each)
             self._tokens[each.token_sha256] = each.number
+        self._sign_ins.add(record)
         self._context.secure = True
 
     def _remove(self, known: Principal) -> None:
@@ -407,6 +420,7 @@ class AccessTable:
             self._sessions.deregister(command_pb2.DeregisterSession(session_id=session.session_id))
 
     def _forget_credentials(self, known: Principal) -> None:
+        self._sign_ins.remove(known)
         for each in known.credentials:
             del self._credentials[each.number]
             del self._tokens[each.token_sha256]
@@ -522,10 +536,6 @@ def _check_fields(
     elif classrooms or body.student_id:
         field = "classroom_ids" if classrooms else "student_id"
         raise refusal.invalid(field, f"only an app has {field}")
-
-
-def _signs_in(known: Principal) -> bool:
-    return known.role == TEACHER and known.principal_id.startswith(SIGNED_IN)
 
 
 def _role_fixed(known: Principal) -> refusal.Refused:

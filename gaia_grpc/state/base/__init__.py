@@ -11,6 +11,7 @@
     timers.py            timers in log time or work time
     work.py              the work of one entry, and effects that wait for the next
     sweep.py             drops items after a retention time
+    sorted_keys.py       an index in the order of its keys; idle_order.py in that of the last use
     topics.py            names by which watchers are woken
     changes.py           the last changes of a table
     watching.py          the next messages of a watch, from those changes

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from array import array
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from itertools import chain, repeat, starmap
+from itertools import chain, islice, starmap
 from typing import Generic, TypeVar
 
 from gaia_grpc.state.base.commands import CATCH_UP_LEVEL
@@ -20,38 +21,64 @@ ITEMS_PER_SWEEP = 1_000
 
 CATCH_UP_MS = 20
 
+BLOCK_ITEMS = 512
+
 
 class _Queue(Generic[Item]):
-    """Items with their expiry times."""
+    """Items with their expiry times, in blocks that only grow: a snapshot need not copy them."""
 
-    __slots__ = ("items", "runs")
+    __slots__ = ("_blocks", "_last", "_start", "length")
 
     def __init__(self) -> None:
-        self.items: deque[Item] = deque()
-        # (expire_ms, number of items): under load many expire together, and there are a million.
-        self.runs: deque[tuple[int, int]] = deque()
+        self._last: tuple[array[int], list[Item]] = (array("q"), [])
+        self._blocks = deque([self._last])
+        """All but the last are full, and the last never is."""
+        self._start = 0
+        """The place of the first item in the first block."""
+        self.length = 0
 
     def append(self, expire_ms: int, item: Item) -> None:
-        runs = self.runs
-        if runs and runs[-1][0] == expire_ms:
-            runs[-1] = (expire_ms, runs[-1][1] + 1)
-        else:
-            runs.append((expire_ms, 1))
-        self.items.append(item)
+        times, items = self._last
+        times.append(expire_ms)
+        items.append(item)
+        self.length += 1
+        if len(items) == BLOCK_ITEMS:
+            self._last = (array("q"), [])
+            self._blocks.append(self._last)
+
+    def first(self) -> tuple[int, Item]:
+        times, items = self._blocks[0]
+        return times[self._start], items[self._start]
 
     def pop(self) -> tuple[int, Item]:
         """Removes the first item, and returns it with its time."""
-        expire_ms, count = self.runs[0]
-        if count > 1:
-            self.runs[0] = (expire_ms, count - 1)
-        else:
-            self.runs.popleft()
-        return expire_ms, self.items.popleft()
+        entry = self.first()
+        self.length -= 1
+        self._start += 1
+        if self._start == BLOCK_ITEMS:
+            self._blocks.popleft()
+            self._start = 0
+        return entry
 
     def frozen(self) -> Iterator[tuple[int, Item]]:
         """Returns (expire_ms, item) of the present items, even if the queue changes meanwhile."""
-        times = chain.from_iterable(starmap(repeat, list(self.runs)))
-        return zip(times, list(self.items), strict=True)
+        entries = chain.from_iterable(starmap(zip, list(self._blocks)))
+        return islice(entries, self._start, self._start + self.length)
+
+    def shorten(self, expire_ms: int) -> None:
+        """Replaces each block that has a later time."""
+        self._blocks = deque(
+            (array("q", [min(each_ms, expire_ms) for each_ms in times]), items)
+            if max(times, default=0) > expire_ms
+            else (times, items)
+            for times, items in self._blocks
+        )
+        self._last = self._blocks[-1]
+
+    def latest_ms(self) -> int:
+        """Returns the latest expiry time; 0 if the queue is empty."""
+        times = chain.from_iterable(times for times, _ in self._blocks)
+        return max(islice(times, self._start, None), default=0)
 
 
 class Sweep(Generic[Item]):
@@ -67,19 +94,29 @@ class Sweep(Generic[Item]):
     items, to the end of `_front`. Without a check, both are the same queue.
     """
 
-    __slots__ = ("_back", "_context", "_drop", "_due_ms", "_front", "_kind", "_timer")
+    __slots__ = (
+        "_back",
+        "_context",
+        "_drop",
+        "_due_ms",
+        "_front",
+        "_kind",
+        "_timer",
+        "is_checking",
+    )
 
     def __init__(self, context: Context, kind: str, drop: Callable[[Item], None]) -> None:
         self._context = context
         self._kind = kind
         self._drop = drop
         self._front = self._back = _Queue[Item]()
+        self.is_checking = False
         self._due_ms = 0
         self._timer: Timer | None = None
         context.timers.register(kind, self._drop_expired, work_time=True)
 
     def __len__(self) -> int:
-        return len(self._front.items) + self.unchecked
+        return self._back.length + (self._front.length if self.is_checking else 0)
 
     def add(self, expire_ms: int, item: Item) -> None:
         """Drops `item` in the first sweep after `expire_ms`, within about a second."""
@@ -97,7 +134,7 @@ class Sweep(Generic[Item]):
         return chain(*[queue.frozen() for queue in self._queues()])
 
     def _queues(self) -> tuple[_Queue[Item], ...]:
-        return (self._front,) if self._front is self._back else (self._front, self._back)
+        return (self._front, self._back) if self.is_checking else (self._back,)
 
     def restore(self, items: Iterable[tuple[int, Item]]) -> None:
         """Adds items without setting the time of the next sweep; `set_due` does that."""
@@ -112,21 +149,21 @@ class Sweep(Generic[Item]):
 
     def shorten(self, expire_ms: int) -> None:
         """Lets no item expire later than this."""
-        if all(each_ms <= expire_ms for queue in self._queues() for each_ms, _ in queue.runs):
+        if all(queue.latest_ms() <= expire_ms for queue in self._queues()):
             return
         for queue in self._queues():
-            queue.runs = deque((min(each_ms, expire_ms), count) for each_ms, count in queue.runs)
+            queue.shorten(expire_ms)
         if self._timer is not None and self._due_ms > expire_ms:
             self._context.timers.cancel(self._timer)
             self._set_next()
 
     def first(self) -> tuple[int, Item] | None:
         """Returns (expire_ms, item) of the next item to expire, or None."""
-        queue = self._front if self._front.items else self._back
-        return (queue.runs[0][0], queue.items[0]) if queue.items else None
+        queue = self._front if self._front.length else self._back
+        return queue.first() if queue.length else None
 
     def drop_oldest(self) -> None:
-        _, item = self._front.pop() if self._front.items else self._take_unchecked()
+        _, item = self._front.pop() if self._front.length else self._take_unchecked()
         self._drop(item)
 
     # --- checks
@@ -134,12 +171,12 @@ class Sweep(Generic[Item]):
     @property
     def unchecked(self) -> int:
         """The number of items that the running check has still to examine; 0 without a check."""
-        return 0 if self._front is self._back else len(self._back.items)
+        return self._back.length if self.is_checking else 0
 
     def begin_check(self, checked: int = 0) -> None:
         """Begins a check of all items but the first `checked`. None may be running."""
-        if checked < len(self._back.items):
-            self._front = _Queue()
+        if checked < self._back.length:
+            self._front, self.is_checking = _Queue(), True
             self.check(checked, lambda _: True)
 
     def check(self, count: int, wanted: Callable[[Item], bool]) -> None:
@@ -155,8 +192,8 @@ class Sweep(Generic[Item]):
 
     def _take_unchecked(self) -> tuple[int, Item]:
         entry = self._back.pop()
-        if not self._back.items:
-            self._back = self._front
+        if not self._back.length:
+            self._back, self.is_checking = self._front, False
         return entry
 
     # --- the timer
@@ -165,8 +202,7 @@ class Sweep(Generic[Item]):
         del key
         now_ms = self._context.work_ms
         for _ in range(ITEMS_PER_SWEEP):
-            runs = self._front.runs or self._back.runs
-            if not runs or runs[0][0] > now_ms:
+            if (first := self.first()) is None or first[0] > now_ms:
                 break
             self.drop_oldest()
         self._set_next()

@@ -18,6 +18,7 @@ from __future__ import annotations
 from binascii import crc32
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Iterator, Sequence
+from itertools import chain
 from typing import Final, NamedTuple
 
 from gaia_grpc.state.base.context import Context
@@ -518,7 +519,7 @@ class Histories:
 
     def _freeze_histories(self) -> Iterator[bytes]:
         return self._copies.freeze(
-            history for past in self._timelines.values() for history in past.keys.values()
+            chain.from_iterable(past.keys.values() for past in self._timelines.values())
         )
 
     def _load_timeline(self, data: bytes) -> None:

@@ -14,16 +14,17 @@ Bounds: epochs a source, sources in all and of one principal, and the work time 
 
 from __future__ import annotations
 
-import heapq
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum
+from itertools import islice
 from struct import Struct
 from typing import Final
 
 from gaia.command.v1 import metrics_record_pb2
 
+from gaia_grpc.state.base.idle_order import IdleOrder
 from gaia_grpc.state.base.snapshot import Section
 from gaia_grpc.state.base.snapshot_copies import Copies
 
@@ -151,7 +152,7 @@ class SourceRecord:
 class Sources:
     """All senders. `admit` decides and changes nothing; `record` keeps an applied batch."""
 
-    __slots__ = ("_copies", "_due", "_loading", "_owned", "_records")
+    __slots__ = ("_copies", "_idle", "_loading", "_owned", "_records")
 
     def __init__(self) -> None:
         self._records: dict[str, SourceRecord] = {}
@@ -159,8 +160,7 @@ class Sources:
         self._loading: SourceRecord | None = None
         self._owned: Counter[int] = Counter()
         """Sources by the number of their principal."""
-        self._due: list[tuple[int, str]] = []
-        """Heap of (lower bound of the idle time, source); corrected when it comes to the top."""
+        self._idle: IdleOrder[str] = IdleOrder()
 
     def __len__(self) -> int:
         return len(self._records)
@@ -230,10 +230,10 @@ class Sources:
             record.owner = owner
             self._count(record, 1)
             self._copies.added(record)
-            heapq.heappush(self._due, (now_ms + IDLE_AFTER_MS, source_id))
         else:
             self._copies.changing(record)
         record.touched_ms = now_ms
+        self._idle.use(source_id, now_ms)
         known = record.epochs.get(epoch)
         if known is None:
             known = record.epochs[epoch] = EpochRecord(kept)
@@ -242,20 +242,10 @@ class Sources:
         known.record(sequence, digest, accepted_count, late_count)
 
     def evict_idle(self, now_ms: int) -> int:
-        """Forgets up to 64 sources that were silent for an hour, the longest silent first.
-
-        The heap's times are lower bounds. One that is too low is put back with the true time, even
-        if that has come too. Otherwise, with more than 64 due, the choice would not depend on the
-        records alone, and a restored peer would keep others.
-        """
+        """Forgets up to 64 sources that were silent for an hour, the longest silent first."""
         evicted = 0
-        while evicted < EVICTED_AT_ONCE and self._due and self._due[0][0] <= now_ms:
-            bound_ms, source_id = self._due[0]
-            due_ms = self._records[source_id].touched_ms + IDLE_AFTER_MS
-            if due_ms > bound_ms:
-                heapq.heapreplace(self._due, (due_ms, source_id))
-                continue
-            heapq.heappop(self._due)
+        for source_id in islice(self._idle.idle(now_ms - IDLE_AFTER_MS), EVICTED_AT_ONCE):
+            self._idle.remove(source_id)
             self._count(self._records.pop(source_id), -1)
             evicted += 1
         return evicted
@@ -288,11 +278,7 @@ class Sources:
 
     def _loaded(self) -> None:
         self._loading = None
-        # A sorted list is a heap.
-        self._due = sorted(
-            (record.touched_ms + IDLE_AFTER_MS, record.source_id)
-            for record in self._records.values()
-        )
+        self._idle = IdleOrder((each.touched_ms, each.source_id) for each in self._records.values())
 
 
 def encode_source(record: SourceRecord) -> Iterator[bytes]:

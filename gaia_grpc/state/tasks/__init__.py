@@ -4,7 +4,7 @@
     enqueue.py           adds tasks; planned.py holds each until all are checked
     claims.py            ClaimTasks: takes tasks at once, or waits
     assignment.py        which session gets which task
-    pending_index.py     the order of pending tasks, with lazy_heap.py and age.py (priority by age)
+    pending_index.py     the order of pending tasks, with age.py (priority by age)
     lines.py             tasks with a fair key, of which only the first is in that order
     metering.py          books each attempt: to its task, its session's limit and its account
     waits.py             the order of waiting claims

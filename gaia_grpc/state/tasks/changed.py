@@ -30,12 +30,12 @@ class ChangedTasks:
         touch(topics.TASKS)
         for task, before in self._before.items():
             number = task.number
-            touch(topics.task(task_id_of(number)))
+            touch(topics.task(task_id := task_id_of(number)))
             if number in self._tasks:
                 changes.append((index, number, before, task.state, None))
             else:
                 changes.append((index, number, before, None, task.stub))
-                removed.append(task.task_id)
+                removed.append(task_id)
         self._before.clear()
         self.log.note_all(changes)
         return removed

@@ -13,7 +13,7 @@ from collections import OrderedDict
 from collections.abc import Callable
 from typing import TypeAlias
 
-from gaia_grpc.state.tasks.lazy_heap import LazyHeap
+from gaia_grpc.state.base.sorted_keys import SortedKeys
 from gaia_grpc.state.tasks.pending_index import PendingIndex
 from gaia_grpc.state.tasks.record import Share, Task
 
@@ -27,7 +27,7 @@ class _WaitingChildren:
 
     def __init__(self) -> None:
         self.by_path: dict[bytes, tuple[Task, Share]] = {}
-        self._paths: LazyHeap[bytes] = LazyHeap()
+        self._paths: SortedKeys[bytes] = SortedKeys()
 
     def add(self, task: Task, share: Share) -> None:
         self.by_path[path := task.path] = (task, share)
@@ -35,10 +35,10 @@ class _WaitingChildren:
 
     def remove(self, task: Task) -> None:
         del self.by_path[task.path]
-        self._paths.leave(self.by_path.__contains__, task.path)
+        self._paths.remove(task.path)
 
     def first(self) -> tuple[Task, Share]:
-        return self.by_path[self._paths.first(self.by_path.__contains__) or b""]
+        return self.by_path[self._paths.first() or b""]
 
 
 class Lines:

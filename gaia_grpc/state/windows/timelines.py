@@ -4,9 +4,9 @@ A timeline has a clock and the windows of its students. For every classroom it k
 of them, so a classroom's page costs the same however many other students there are. The live clock
 is log time. Another timeline's clock is the highest `sent_at_ms` accepted, never extrapolated.
 
-Bounds: windows, timelines, and the log time without a batch for both, oldest first. The heaps hold
-lower bounds of the due times in the records. One that is too low is put back when it comes to the
-top. So the records alone decide which windows are dropped.
+Bounds: windows, timelines, and the log time without a batch for both, oldest first. The heap of the
+timelines holds lower bounds of their due times. One that is too low is put back when it comes to
+the top. So the records alone decide what is dropped.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from __future__ import annotations
 import heapq
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Collection, Iterator
-from itertools import chain, takewhile
+from itertools import chain, islice, takewhile
 from typing import Final, TypeAlias
 
 from gaia.command.v1 import metrics_record_pb2
@@ -22,6 +22,7 @@ from gaia.command.v1 import metrics_record_pb2
 from gaia_grpc.state.base.calendar import Gap
 from gaia_grpc.state.base.commands import MEMORY_LEVEL, PROBATION_LEVEL
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.idle_order import IdleOrder
 from gaia_grpc.state.base.snapshot import Section
 from gaia_grpc.state.base.snapshot_copies import Copies
 from gaia_grpc.state.base.work import Work
@@ -54,7 +55,7 @@ class Timeline:
 
     __slots__ = (
         "_copies",
-        "_due",
+        "_idle",
         "_idle_ms",
         "_spellings",
         "_work",
@@ -81,7 +82,8 @@ class Timeline:
         """Log time of the last batch."""
         self.windows: dict[Key, StudentWindow] = {}
         self.classrooms: dict[str, list[Key]] = {}
-        self._due: list[tuple[int, Key]] = []
+        self._idle: IdleOrder[Key] = IdleOrder()
+        """Only of live windows."""
 
     def place(self, key: Key, classroom_id: str, now_ms: int) -> StudentWindow:
         """The window of a student in an app, in the classroom named; creates it if needed.
@@ -89,14 +91,14 @@ class Timeline:
         A batch that names no classroom leaves the window where it is. The caller may change the
         window until the command is done: a snapshot in progress has its copy.
         """
+        if self.live:
+            self._idle.use(key, now_ms)
         window = self.windows.get(key)
         if window is None:
             window = self.windows[key] = self._new_window(key)
             self._copies.added(window)
             window.classroom_id = classroom_id
             insort(self.classrooms.setdefault(classroom_id, []), key)
-            if self.live:
-                heapq.heappush(self._due, (now_ms + self._idle_ms, key))
             window.touched_ms = self.touched_ms = now_ms
             return window
         self._copies.changing(window)
@@ -119,23 +121,14 @@ class Timeline:
 
     def keep_for(self, retained_ms: int) -> None:
         """Keeps windows for at least this long after their last batch: queries may need them."""
-        idle_ms = max(retained_ms, WINDOW_IDLE_MS)
-        if self.live and idle_ms != self._idle_ms:
-            self._idle_ms = idle_ms
-            self._set_due()
+        self._idle_ms = max(retained_ms, WINDOW_IDLE_MS)
 
     def rebuild(self) -> None:
         """Builds the indexes once the windows are loaded."""
         for key in sorted(self.windows):
             self.classrooms.setdefault(self.windows[key].classroom_id, []).append(key)
         if self.live:
-            self._set_due()
-
-    def _set_due(self) -> None:
-        # A sorted list is a heap. No entry may be later than its record says.
-        self._due = sorted(
-            (window.touched_ms + self._idle_ms, key) for key, window in self.windows.items()
-        )
+            self._idle = IdleOrder((each.touched_ms, key) for key, each in self.windows.items())
 
     def keys_after(self, classroom_id: str, after: Key) -> Iterator[Key]:
         """Yields the keys of a classroom after a key, in order."""
@@ -148,38 +141,25 @@ class Timeline:
         keys = self.classrooms.get(classroom_id, [])
         return bisect_left(keys, (f"{student_id}\0", "")) - bisect_left(keys, (student_id, ""))
 
-    def may_have_idle(self, now_ms: int) -> bool:
-        """Whether the earliest time has come at which a window can be idle."""
-        return bool(self._due) and self._due[0][0] <= now_ms
+    def has_idle(self, now_ms: int) -> bool:
+        """Whether a live window has had no batch for too long."""
+        return self._idle.has_idle(now_ms - self._idle_ms)
 
     def evict_idle(self, now_ms: int, evicting: Evicting) -> list[StudentWindow]:
         """Drops up to 64 live windows without a recent batch, the longest idle first."""
         evicted: list[StudentWindow] = []
         left = METRICS_EVICTED_AT_ONCE
-        while left > 0 and len(evicted) < EVICTED_AT_ONCE and self.may_have_idle(now_ms):
-            bound_ms, key = self._due[0]
-            window = self.windows.get(key)
-            if window is None:
-                heapq.heappop(self._due)
-                continue
-            due_ms = window.touched_ms + self._idle_ms
-            if due_ms > bound_ms:
-                heapq.heapreplace(self._due, (due_ms, key))
-                continue
-            if (packed := evicting(window)) is None:
+        for key in islice(self._idle.idle(now_ms - self._idle_ms), EVICTED_AT_ONCE):
+            if left <= 0 or (packed := evicting(self.windows[key])) is None:
                 break
-            heapq.heappop(self._due)
             left -= packed
-            self._leave_classroom(key, window)
-            del self.windows[key]
-            evicted.append(window)
+            evicted.append(self._drop(key))
         return evicted
 
     def forget_student(
         self, student_id: str, sees: Callable[[str, str], bool]
     ) -> list[StudentWindow]:
-        """Drops the windows of a student. Their heap entries go when they come to the top. If the
-        student returns, a second entry exists, which drops nothing sooner."""
+        """Drops the windows of a student."""
         forgotten: list[StudentWindow] = []
         for classroom_id, keys in list(self.classrooms.items()):
             if not sees(classroom_id, student_id):
@@ -189,10 +169,18 @@ class Timeline:
             while last < len(keys) and keys[last][0] == student_id:
                 last += 1
             for key in keys[first:last]:
-                window = self.windows.pop(key)
-                self._leave_classroom(key, window)
-                forgotten.append(window)
+                forgotten.append(self._drop(key))
         return forgotten
+
+    def forget_classroom(self, classroom_id: str) -> list[StudentWindow]:
+        """Drops the windows of a classroom that has some."""
+        return [self._drop(key) for key in self.classrooms[classroom_id][:]]
+
+    def _drop(self, key: Key) -> StudentWindow:
+        window = self.windows.pop(key)
+        self._leave_classroom(key, window)
+        self._idle.remove(key)
+        return window
 
     def _leave_classroom(self, key: Key, window: StudentWindow) -> None:
         keys = self.classrooms[window.classroom_id]
@@ -284,7 +272,7 @@ class Timelines:
     def may_have_idle(self, now_ms: int) -> bool:
         """Whether a window may be idle, or there is a timeline that could be, or a new gap."""
         has_new_gaps = self._gaps != self._context.calendar.gaps
-        return bool(self._due) or has_new_gaps or self.live.may_have_idle(now_ms)
+        return bool(self._due) or has_new_gaps or self.live.has_idle(now_ms)
 
     def evict_idle_windows(self, now_ms: int, evicting: Evicting) -> list[Key]:
         """Drops idle live windows; returns their keys."""
@@ -332,8 +320,7 @@ class Timelines:
         forgotten: list[StudentWindow] = []
         for timeline in self._timelines.values():
             for classroom_id in sorted(timeline.classrooms.keys() & classroom_ids):
-                keys = timeline.classrooms.pop(classroom_id)
-                forgotten += [timeline.windows.pop(key) for key in keys]
+                forgotten += timeline.forget_classroom(classroom_id)
         self._count_out(forgotten)
         return forgotten
 
@@ -342,7 +329,7 @@ class Timelines:
     def sections(self, read_settings: Callable[[], None]) -> tuple[Section, Section]:
         """The timelines, then the windows of each, both in the order in which they were created.
 
-        `read_settings` calls `keep_for`, which must come before the windows' due times are set.
+        `read_settings` calls `keep_for`, which a restored table needs too.
         """
         return (
             Section("timeline", self._freeze_timelines, self._load_timeline, loaded=read_settings),

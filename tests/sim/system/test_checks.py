@@ -43,7 +43,9 @@ def test_a_lost_timer_is_a_difference_although_the_snapshots_are_equal():
     state.apply(command(acquire_lock={"name": "grades", "holder": "ana", "lease_ms": 1000}))
     twin = restored(whole(state.machine))
     assert not list(differences(contents_of(state.machine), contents_of(twin)))
-    twin._context.timers._heap.clear()
+    timers = twin._context.timers
+    for timer in [*timers._in_log_time, *timers._in_work_time]:
+        timers.cancel(timer)
     assert whole(twin) == whole(state.machine)
     assert list(differences(contents_of(state.machine), contents_of(twin)))
 

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from itertools import pairwise
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from gaia_grpc.state.base.timers import COMPACT_AT_LEAST, TIMERS_PER_CANCEL, Timer, Timers
+from gaia_grpc.state.base.timers import Timer, Timers
 
 
 def recording(timers: Timers, *kinds: str) -> list[tuple[str, int | str]]:
@@ -52,26 +50,41 @@ def test_a_timer_that_is_set_again_fires_at_its_new_time_only() -> None:
     assert fired == [("a", 7)]
 
 
-def test_cancelled_timers_take_no_lasting_room() -> None:
+def test_cancelling_a_past_timer_changes_nothing() -> None:
     timers = Timers()
     recording(timers, "a")
-    for key in range(50 * COMPACT_AT_LEAST):
-        timers.cancel(timers.schedule(1_000_000 + key, "a", key))
-    assert len(timers) == 0
-    assert len(timers._heap) + len(timers._moved) <= 3 * COMPACT_AT_LEAST
+    past = timers.schedule(1, "a", 7)
+    timers.fire_due(1, limit=9)
+    timers.schedule(1, "a", 7)
+    timers.cancel(past)
+    assert (len(timers), timers.next_due_ms()) == (1, 1)
 
 
-def test_many_cancelled_timers_go_in_steps() -> None:
+def test_a_pause_delays_the_timers_in_work_time_and_keeps_their_handles() -> None:
+    timers = Timers()
+    fired = recording(timers, "a", "c")
+    timers.register("b", lambda key: fired.append(("b", key)), work_time=True)
+    _, cancelled = timers.schedule(5, "b", 1), timers.schedule(4, "b", 2)
+    for due_ms, kind in ((15, "c"), (15, "a"), (6, "c")):
+        timers.schedule(due_ms, kind, due_ms)
+    timers.pause(10)
+    timers.cancel(cancelled)
+    timers.schedule(5, "b", 0)
+    expected = [(6, "c", 6), (15, "a", 15), (15, "b", 0), (15, "b", 1), (15, "c", 15)]
+    assert timers.live() == expected
+    assert timers.fire_due(14, limit=9) == 1
+    assert timers.fire_due(15, limit=9) == 4
+    assert fired == [each[1:] for each in expected]
+
+
+def test_many_cancelled_timers_leave_nothing() -> None:
     timers = Timers()
     fired = recording(timers, "a")
     kept = [timers.schedule(number, "a", number) for number in range(20_000)]
-    lengths = [len(timers._heap) + len(timers._moved)]
-    for timer in kept[1::2] + kept[::4]:
+    for count, timer in enumerate(kept[1::2] + kept[::4]):
         timers.cancel(timer)
-        lengths.append(len(timers._heap) + len(timers._moved))
-        assert timers.next_due_ms() == min(0 if len(lengths) <= 10_001 else 2, 2)
-    assert max(before - after for before, after in pairwise(lengths)) <= TIMERS_PER_CANCEL + 2
-    assert lengths[-1] < 11_000
+        assert timers.next_due_ms() == (0 if count < 10_000 else 2)
+    assert len(timers) == 5_000
     assert timers.live() == [(number, "a", number) for number in range(2, 20_000, 4)]
     assert timers.fire_due(20_000, limit=20_000) == 5_000
     assert [key for _, key in fired] == list(range(2, 20_000, 4))

@@ -2,29 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
-
 import pytest
 
-from gaia_grpc.state.tasks.lazy_heap import LazyHeap
-from gaia_grpc.state.tasks.pending_index import PendingIndex
 from tests.state.harness import Log
-
-
-@contextmanager
-def counted(monkeypatch: pytest.MonkeyPatch) -> Iterator[list[int]]:
-    """Counts how often the index reads a task."""
-    looks = [0]
-    original = PendingIndex._is_live
-
-    def counting(self: PendingIndex, key: int) -> bool:
-        looks[0] += 1
-        return original(self, key)
-
-    with monkeypatch.context() as patch:
-        patch.setattr(PendingIndex, "_is_live", counting)
-        yield looks
+from tests.state.lines import counted_lines
 
 
 def filled(pending: int) -> Log:
@@ -43,19 +24,16 @@ def filled(pending: int) -> Log:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("types", [[], ["type 1"], ["nobody has it"]])
-def test_a_claim_looks_at_as_many_tasks_whatever_is_pending(
-    monkeypatch: pytest.MonkeyPatch, types: list[str]
-) -> None:
-    looked = []
+def test_a_claim_takes_as_many_lines_whatever_is_pending(types: list[str]) -> None:
+    counts = []
     for pending in (600, 12_000):
         log = filled(pending)
         session = log.register("worker", specialty="math", capacity=100)
-        with counted(monkeypatch) as looks:
+        with counted_lines() as lines:
             for _ in range(10):
                 log.claim(session, task_types=types)
-        looked.append(looks[0])
-    assert looked[1] <= looked[0] + 10
-    assert looked[1] <= 10 * 10
+        counts.append(lines.count)
+    assert counts[1] <= 1.05 * counts[0]
 
 
 def test_tasks_that_went_leave_nothing_in_the_index() -> None:
@@ -65,7 +43,7 @@ def test_tasks_that_went_leave_nothing_in_the_index() -> None:
     assert len(index) == 500
     for task in log.claim(session, 500):
         log.do(release_task=log.held(task))
-    assert len(index) <= 3 * 500
+    assert len(index) == 500
     for task in log.claim(session, 500):
         log.complete(task)
     assert len(index) == 0
@@ -73,27 +51,25 @@ def test_tasks_that_went_leave_nothing_in_the_index() -> None:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-def test_claiming_from_one_end_keeps_the_other_heaps_small() -> None:
+def test_claiming_from_one_end_keeps_the_index_small() -> None:
     log = Log()
     session = log.register("worker", specialty="math")
-    old = log.enqueue(
-        affinity="art"
-    )  # stays on top of the heap of all tasks, which no session asks for
+    old = log.enqueue(affinity="art")  # stays first among all tasks; no session asks for it
     for _ in range(2_000):
         log.enqueue(affinity="math")
         log.complete(log.claim(session)[0])
-    assert len(log.tasks()._store.index) < 400
+    assert len(log.tasks()._store.index) == 1
     assert log.task(old).state == 1
 
 
-def test_a_heap_of_waiters_shrinks_as_they_leave() -> None:
+def test_a_queue_of_waiters_shrinks_as_they_leave() -> None:
     log = Log()
     session = log.register("worker")
     keeper = log.wait(session)
     for _ in range(500):
         log.do(cancel_claim_wait={"waiter_id": log.wait(session)})
-    heaps: list[LazyHeap] = list(log.tasks()._assignment.waits._heaps.values())
-    assert sum(len(heap) for heap in heaps) < 200
+    places = log.tasks()._assignment.waits._queues.values()
+    assert {len(queue) for queues in places for queue in queues.values()} == {1}
     task_id = log.enqueue()
     assert [task.task_id for task in log.waited(keeper).tasks] == [task_id]
 

@@ -94,8 +94,7 @@ def test_ten_times_the_bound_leaves_as_many_as_the_bound(policy: bool) -> None:
         "entries of dropped tasks are removed in bulk"
     )
     assert len(store.extras) == most
-    timers = log.machine._context.timers
-    assert len(timers._heap) + len(timers._moved) < 4 * most
+    assert len(log.machine._context.timers) <= 2
     if not policy:
         assert retained(log) == ids[-most:]
 
@@ -138,6 +137,7 @@ def churn(seed: int, level: int = retention.STEPWISE_CHECK_LEVEL) -> tuple[Log, 
 def test_a_check_in_steps_keeps_the_same_tasks_and_survives_each_restore(monkeypatch, seed):
     monkeypatch.setattr(retention, "STALE_AT_LEAST", 2)
     monkeypatch.setattr(retention, "CHECKS_PER_FINISH", 3)
+    monkeypatch.setattr("gaia_grpc.state.base.sweep.BLOCK_ITEMS", 4)
     log, left = churn(seed)
     assert left == churn(seed, retention.STEPWISE_CHECK_LEVEL - 1)[1]
     assert left[-1] == []

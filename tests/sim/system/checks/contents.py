@@ -10,6 +10,7 @@ from functools import cache
 
 from google.protobuf.message import Message
 
+from gaia_grpc.state.base.sweep import _Queue
 from gaia_grpc.state.base.timers import Timers
 
 PLAIN = frozenset({int, str, bytes, float, bool, type(None)})
@@ -33,8 +34,10 @@ NO_STATE = frozenset(
         *("TimelineHistory._open_until_ms", "TimelineHistory.closed_ms", "Series._ones"),
         *("_cached", "_cached_from_ms", "_cached_span_ms", "_cached_until_ms"),
         *("StudentWindow._named", "StudentWindow.encoded", "Series.rolling", "Timelines._gaps"),
-        # Heaps with stale items. Their numbers of live items are compared.
-        *("LazyHeap._keys", "LazyHeap._moved", "LazyHeap._seen"),
+        # The division into blocks. The keys are compared.
+        "SortedKeys._bounds",
+        # It may be the time of a removed key.
+        "IdleOrder._latest_ms",
         # It keeps emptied blocks for a while. The counts of the others are compared.
         "NumberRuns._blocks",
         # It may be the handle of a past timer. All live timers are compared.
@@ -60,8 +63,7 @@ NORMAL_FORMS = {
     "AnswerStore._counts": _without_zeros,
     "NumberRuns._counts": _without_zeros,
     "Question.counts": _without_zeros,
-    "Sources._due": lambda heap: {key for _, key in heap},
-    "Timeline._due": bool,
+    "SortedKeys._blocks": lambda blocks: [key for block in blocks for key in block],
     "TimelineHistory._ends": set,
     "FinishedTasks._heap": sorted,
     "FinishedTasks._unchecked": sorted,
@@ -125,6 +127,8 @@ def contents_of(machine):
             return value.SerializeToString(deterministic=True)
         if kind is Timers:
             return {timer[1:]: timer[0] for timer in value.live()}
+        if kind is _Queue:
+            return convert(list(value.frozen()))
         if id(value) not in seen:
             kept.append(value)  # or a later object could get its id
             own = seen[id(value)] = {}

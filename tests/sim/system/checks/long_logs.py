@@ -25,8 +25,9 @@ STEPS, LOADS = 160, 5
 TURNS = 5
 """So many seeds in a row take a snapshot after each entry of the rare logs."""
 SMALL_BOUNDS = {
-    "tasks.retention.STALE_AT_LEAST": 16,
     "alerts.log.EVENTS_PER_RECORD": 2,
+    "base.sorted_keys.BLOCK_KEYS": 2,
+    "base.sweep.BLOCK_ITEMS": 3,
     "base.work.ENTRY_US": 400,
     "base.work.FRESH_US": 100,
     "history.snapshot.PIECE_WINDOWS": 1,
@@ -36,6 +37,7 @@ SMALL_BOUNDS = {
     "schools.roster.PIECE_MEMBERS": 2,
     "tasks.dependencies.CHILDREN_PER_ENTRY": 1,
     "tasks.dependencies.DEPENDENTS_PER_ENTRY": 2,
+    "tasks.retention.STALE_AT_LEAST": 16,
     "windows.codec.PIECE_METRICS": 3,
 }
 """Records are split, and entries leave work for later ones, as in a large state."""
