@@ -14,6 +14,8 @@ from gaia_grpc.client import Client, Worker
 SAMPLES = 3
 PAYLOAD = b"x" * 100
 FAIR_KEYS = 8
+ROOMY = 200_000
+"""No load reaches this task.max_finished."""
 METRIC_TYPES = ("keypress", "response_time", "accuracy", "attempts")
 METRICS_IN_BATCH = 100
 APPLY_S = 0.02
@@ -34,8 +36,9 @@ async def _register(client: Client, name: str) -> str:
 
 
 @asynccontextmanager
-async def _cycles(client: Client, count: int, *, has_keys: bool = False) -> AsyncIterator[Sample]:
-    name = "keys" if has_keys else "cycle"
+async def _cycles(
+    client: Client, count: int, *, name: str = "cycle", has_keys: bool = False
+) -> AsyncIterator[Sample]:
     tasks, session, numbers = client.tasks, await _register(client, name), itertools.count()
 
     def keys(n: int) -> dict[str, Any]:
@@ -47,6 +50,17 @@ async def _cycles(client: Client, count: int, *, has_keys: bool = False) -> Asyn
         await _together(tasks.complete(claim.tasks[0], b"done") for claim in claims)
 
     yield sample
+
+
+@asynccontextmanager
+async def _evicting_cycles(client: Client, count: int) -> AsyncIterator[Sample]:
+    async with _cycles(client, count, name="full") as sample:
+        await sample()
+        kept = (await client.tasks.stats()).completed
+        await client.cluster.update_settings({"task.max_finished": str(kept)})
+        yield sample
+    assert (await client.tasks.stats()).completed == kept
+    await client.cluster.update_settings({"task.max_finished": str(ROOMY)})
 
 
 @asynccontextmanager
@@ -131,10 +145,13 @@ class Load(NamedTuple):
 
 LOADS = {
     "cycle": Load(_cycles, 64, "enqueue, claim and complete"),
-    "keys": Load(partial(_cycles, has_keys=True), 64, "a cycle with idempotency and fair keys"),
+    "keys": Load(
+        partial(_cycles, name="keys", has_keys=True), 64, "a cycle with idempotency and fair keys"
+    ),
     "lone": Load(_lone_claims, 16, "a claim, with no other call in flight"),
     "steps": Load(_typed_tasks, 32, "a typed task with three steps"),
     "metrics": Load(_metrics, 16, f"a batch of {METRICS_IN_BATCH} metrics"),
+    "full": Load(_evicting_cycles, 64, "a cycle that evicts a finished task"),
     "waiting": Load(_waiting_claims, 64, "a cycle whose claim waits for the task"),
 }
 
