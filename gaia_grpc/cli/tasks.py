@@ -86,7 +86,7 @@ def list_tasks(
         task_type=task_type,
         state=parse_state(state),
         parent_task_id=parent,
-        idempotency_key=key,
+        idempotency_key=key or "",
         newest_first=newest_first,
         after_task_id=after,
     )

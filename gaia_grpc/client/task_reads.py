@@ -61,7 +61,7 @@ class TaskReads(TaskPolicies):
             task_type=task_type,
             claimed_by=claimed_by,
             parent_task_id=task_id_of(parent, "parent") if parent else "",
-            idempotency_key=idempotency_key,
+            idempotency_key=idempotency_key or "",
             newest_first=newest_first,
             after_task_id=task_id_of(after, "after") if after else "",
             with_results=with_results,
