@@ -8,29 +8,43 @@ from gaia_grpc.node.snapshots.pacing import (
     GENTLE_GROWTH,
     GENTLE_PAUSE_S,
     HURRIED_PAUSE_S,
-    HURRY_GROWTH,
-    HURRY_MS,
+    LONG_PAUSE_S,
+    QUICK_GROWTH,
+    QUICK_MS,
     Pacing,
 )
 from gaia_grpc.node.snapshots.taking import Snapshots
+from gaia_grpc.state.machine import StateMachine
 from tests.node.test_snapshots import enqueue_some, snapshotting
 from tests.support.local_cluster import running, until
 
 TICK_MS = 10
 
 
-def test_a_snapshot_stops_hurrying_when_the_log_stops_growing():
+@pytest.mark.parametrize(
+    ("burst", "growth_a_second", "during_burst", "later"),
+    [
+        (3.0, 0.0, HURRIED_PAUSE_S, GENTLE_PAUSE_S),
+        (3.0, 0.001, HURRIED_PAUSE_S, LONG_PAUSE_S),
+        (3.0, 0.02, HURRIED_PAUSE_S, HURRIED_PAUSE_S),
+        (0.1, 0.001, GENTLE_PAUSE_S, LONG_PAUSE_S),
+        (0.1, 0.02, GENTLE_PAUSE_S, GENTLE_PAUSE_S),
+    ],
+)
+def test_a_snapshot_hurries_only_while_the_log_grows_quickly(
+    burst, growth_a_second, during_burst, later
+):
     paced, pauses = Pacing(is_awaited=False), []
-    for growth in (0.2, *[3.0] * (HURRY_MS // TICK_MS + 1), 3.005, 3.02):
-        paced.on_tick(growth, TICK_MS)
+    for now_ms in range(0, 3 * QUICK_MS, TICK_MS):
+        paced.on_tick(burst + growth_a_second * now_ms / 1000, TICK_MS)
         pauses.append(paced.pause_s)
-    hurried = [HURRIED_PAUSE_S] * (HURRY_MS // TICK_MS)
-    assert pauses == [GENTLE_PAUSE_S, *hurried, GENTLE_PAUSE_S, GENTLE_PAUSE_S, HURRIED_PAUSE_S]
+    ticks = QUICK_MS // TICK_MS
+    assert pauses == [during_burst] * ticks + [later] * 2 * ticks
 
 
 def test_a_snapshot_that_is_awaited_always_hurries():
     paced = Pacing(is_awaited=True)
-    paced.on_tick(0.0, 10 * HURRY_MS)
+    paced.on_tick(0.0, 10 * QUICK_MS)
     assert paced.pause_s == HURRIED_PAUSE_S
 
 
@@ -42,7 +56,7 @@ def test_the_log_is_bounded_even_if_only_a_hurried_snapshot_advances(growth_a_se
         growth += growth_a_second * TICK_MS / 1000
         paced.on_tick(growth, TICK_MS)
         left_ms -= TICK_MS * (paced.pause_s == HURRIED_PAUSE_S)
-    assert growth <= GENTLE_GROWTH + 1.02 * needed_s * max(HURRY_GROWTH, growth_a_second)
+    assert growth <= GENTLE_GROWTH + 1.02 * needed_s * max(QUICK_GROWTH, growth_a_second)
 
 
 async def test_a_peer_paces_its_snapshot_by_the_growth_of_its_log(tmp_path, monkeypatch):
@@ -57,15 +71,18 @@ async def test_a_peer_paces_its_snapshot_by_the_growth_of_its_log(tmp_path, monk
         await copy(snapshots, encoder, writer)
 
     monkeypatch.setattr(Snapshots, "_copy", held_copy)
-    monkeypatch.setattr(pacing, "HURRY_MS", 10**9)
+    monkeypatch.setattr(pacing, "QUICK_MS", 10**9)
     async with running(snapshotting(tmp_path, StorageConfig(snapshot_every_entries=80))) as cluster:
         leader = await cluster.leader()
         await enqueue_some(cluster, leader, 80)
         await until(lambda: list(pauses.values()) == [GENTLE_PAUSE_S] * 3)
         await enqueue_some(cluster, leader, 20)
         await until(lambda: set(pauses.values()) == {HURRIED_PAUSE_S})
-        monkeypatch.setattr(pacing, "HURRY_MS", 1)
+        monkeypatch.setattr(pacing, "QUICK_MS", 1)
         await enqueue_some(cluster, leader, 5)
         await until(lambda: set(pauses.values()) == {GENTLE_PAUSE_S})
+        # Text about a deleted student must not wait for a slow snapshot.
+        monkeypatch.setattr(StateMachine, "late_text_index", 100)
+        await until(lambda: set(pauses.values()) == {HURRIED_PAUSE_S})
         is_held = False
         await until(lambda: cluster.drivers[leader].status().snapshot_index)

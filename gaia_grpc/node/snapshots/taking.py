@@ -163,7 +163,9 @@ class Snapshots:
         is_late = self._engine.applier.machine.late_text_index > self.newest_index
         least_ms = 0 if is_late else _LATE_TEXT_DELAY_MS
         self._late_text_wait_ms = max(least_ms, self._late_text_wait_ms - self._tick_ms)
-        if not self._late_text_wait_ms and self._making is None:
+        if not self._late_text_wait_ms and self._making is not None:
+            self._pacing.is_awaited = True  # the erasing snapshot can't begin before it ends
+        elif not self._late_text_wait_ms:
             self._late_text_wait_ms = _LATE_TEXT_PAUSE_MS
             self.renew()
 
@@ -282,7 +284,7 @@ class Snapshots:
         return self.latest
 
     async def _copy(self, encoder: SnapshotEncoder, writer: SnapshotWriter) -> None:
-        """Copies all records, in at most half of the loop's time, or gently in a fifth.
+        """Copies all records, in the share of the loop's time that `Pacing` allows.
 
         A record takes from 2 to 150 us, and that is not known before. So the clock is read after
         each few of them.
