@@ -245,7 +245,7 @@ class Publisher:
         submission = Submission(batches, now_s, now_s + timeout_s, end, origin(), subjects, since_s)
         if (caller := CALLER.get()) is not None and caller.role != OPERATOR:
             submission.max_sources = self._ingress.limits.max_sources_per_principal
-        expiries.add(submission, timeout_s, submission.expire)
+        expiries.add(submission, timeout_s, partial(self._expire, submission))
         wait = wait if self._may_wait else None
         self._backlog.add(submission, may_wait=wait is not None)
         if wait is not None:
@@ -253,6 +253,19 @@ class Publisher:
         if wait is None or self._linger is None:
             self._wake()
         return lambda: submission.end(errors.OutcomeUnknownError("the caller has left"))
+
+    def _expire(self, submission: Submission) -> None:
+        """UNAVAILABLE would blame the quorum, and send the caller to another overloaded peer."""
+        is_overloaded = self.gate.overload.is_active and self._ingress.quorum.is_current
+        if is_overloaded and submission in self._backlog.patient and not submission.next_batch:
+            self._shed_from_backlog(submission)
+        else:
+            submission.expire()
+
+    def _shed_from_backlog(self, submission: Submission) -> None:
+        self.gate.stats.shed_from_backlog += 1
+        self.gate.stats.count_refusal(sum([len(each.metrics) for each in submission.batches]))
+        submission.end(SHED)
 
     def _note_oldest_command(self, now_s: float) -> None:
         # A command that waits for a leader says nothing about the load.
@@ -375,9 +388,7 @@ class Publisher:
             if is_overloaded and not (
                 first.next_batch or self._can_commit_in(first.deadline_s - now_s)
             ):
-                self.gate.stats.shed_from_backlog += 1
-                self.gate.stats.count_refusal(sum([len(each.metrics) for each in first.batches]))
-                first.end(SHED)
+                self._shed_from_backlog(first)
                 continue
             before = len(gathered.parts)
             yield first

@@ -137,6 +137,20 @@ async def test_an_ordinary_call_is_shed_on_arrival_and_counted(behind, batches):
     assert calls.by_code == {EXHAUSTED.name: 1}
 
 
+async def test_a_call_that_expires_in_the_backlog_is_shed_unless_no_leader_is_known(behind):
+    publisher, stats = publisher_of(behind), behind.port.metric_gate.stats
+    publisher._expire(*publisher._backlog.patient)
+    calls = behind.port.calls.ended[PUBLISH_METRICS].by_code
+    await eventually(lambda: calls == {EXHAUSTED.name: 1})
+    assert (stats.shed_from_backlog, stats.refused) == (1, 1)
+    second = behind.metrics.PublishMetrics(call_of("second"))
+    await waiting(behind, 1)
+    behind.node.set_status(role=RoleName.CANDIDATE, leader="", writable=False)
+    await eventually(lambda: not behind.port.services.quorum.is_current)
+    publisher._expire(*publisher._backlog.patient)
+    assert (await failure_of(second)).code is grpc.StatusCode.UNAVAILABLE
+
+
 async def test_urgent_types_and_a_flush_pass_the_backlog(behind):
     names = sorted(buffer.URGENT_TYPES)
     for name in names:
