@@ -29,8 +29,21 @@ THRESHOLDS = (5_000, 1, 2)
 """A full collection comes after about 50,000 new objects, which take about `LONG_NS`."""
 MAX_YOUNG = 40_000
 """More than the open calls of a thousand devices hold, which are freed without a collection."""
-COUNT_EVERY_S = 0.2
+WAKE_EVERY_S = 0.1
+COUNT_AFTER_S = (0.1, 1.0)
+"""The minimum and maximum CPU time between two counts."""
 _FULL = 2
+
+
+def time_to_next_count_s(young: int, growth: int, passed_s: float) -> float:
+    """Returns the CPU time after which the young objects should be over `MAX_YOUNG`.
+
+    Their number has risen by `growth` in `passed_s`. A count visits each of them, so frequent
+    counts would cost more than the collections.
+    """
+    min_s, max_s = COUNT_AFTER_S
+    expected_s = passed_s * (MAX_YOUNG - young) / growth if growth > 0 else max_s
+    return min(max(expected_s, min_s), max_s)
 
 
 class ShortCollections:
@@ -54,18 +67,20 @@ class ShortCollections:
         gc.set_threshold(*self._usual)
 
     async def run(self) -> None:
-        """Calls `limit_young` until it is cancelled; seldom while the process is idle."""
-        due_s = 0.0
+        """Collects whenever there are `MAX_YOUNG` young objects, until it is cancelled."""
+        counted_s = due_s = time.thread_time()
+        before = 0
         while True:
-            await asyncio.sleep(COUNT_EVERY_S)
-            if (used_s := time.thread_time()) >= due_s:
-                due_s = used_s + COUNT_EVERY_S / 2
-                self.limit_young()
-
-    def limit_young(self) -> None:
-        """Collects if there are many young objects, however many old ones were freed."""
-        if sum(len(gc.get_objects(generation)) for generation in range(_FULL)) > MAX_YOUNG:
-            gc.collect()
+            await asyncio.sleep(WAKE_EVERY_S)
+            if (now_s := time.thread_time()) < due_s:
+                continue
+            young = sum(len(gc.get_objects(generation)) for generation in range(_FULL))
+            growth, passed_s = young - before, now_s - counted_s
+            if young > MAX_YOUNG:
+                gc.collect()
+                young = 0
+            before, counted_s = young, time.thread_time()
+            due_s = counted_s + time_to_next_count_s(young, growth, passed_s)
 
     def _on_collection(self, phase: str, info: Mapping[str, int]) -> None:
         if info["generation"] != _FULL:

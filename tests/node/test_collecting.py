@@ -90,12 +90,27 @@ async def test_a_table_that_drops_as_much_as_it_adds_leaves_few_young_objects(
 
     records = deque(([number] for number in range(3 * MAX_YOUNG)), maxlen=3 * MAX_YOUNG)
     assert await most_young() > 2 * MAX_YOUNG, "Python alone does not collect them"
-    monkeypatch.setattr(collecting, "COUNT_EVERY_S", 0)
+    monkeypatch.setattr(collecting, "WAKE_EVERY_S", 0)
+    monkeypatch.setattr(collecting, "COUNT_AFTER_S", (0, 0))
     counting = asyncio.create_task(collections.run())
     try:
         assert await most_young() < 1.5 * MAX_YOUNG
     finally:
         counting.cancel()
+
+
+@pytest.mark.parametrize(
+    ("young", "growth", "expected_s"),
+    [
+        (0, MAX_YOUNG, 0.5),
+        (MAX_YOUNG // 2, MAX_YOUNG, 0.25),
+        (MAX_YOUNG, 9, 0.1),
+        (9, 9, 1),
+        (9, -9, 1),
+    ],
+)
+def test_young_objects_are_counted_when_they_should_reach_their_limit(young, growth, expected_s):
+    assert collecting.time_to_next_count_s(young, growth, 0.5) == expected_s
 
 
 @pytest.mark.slow
