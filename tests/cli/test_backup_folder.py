@@ -24,6 +24,7 @@ from gaia_grpc.cli.upkeep.setup_copy import (
     save_setup,
     unpack_setup,
 )
+from gaia_grpc.common.wire import varint
 from gaia_grpc.errors import StorageError, StorageFullError
 from gaia_grpc.node.snapshots.contents import count_contents
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
@@ -35,7 +36,6 @@ from gaia_grpc.recovery import (
     seal_backup,
     verify_backup,
 )
-from gaia_grpc.state.base.snapshot_codec import varint
 from gaia_grpc.storage.backup_file import read_backup, read_label, write_backup
 from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from gaia.command.v1 import snapshot_pb2
 from google.protobuf.message import Message
 
+from gaia_grpc.common.wire import varint
 from gaia_grpc.errors import InvariantError
 from gaia_grpc.state.base.snapshot import Part
 
@@ -25,16 +26,6 @@ MAX_RECORD_BYTES = 64 << 20
 
 LENGTH_DELIMITED = 2
 """Wire type of nested messages in protobuf."""
-
-
-def varint(value: int) -> bytes:
-    """Encodes a number of 0 or more as protobuf does."""
-    encoded = bytearray()
-    while value > 0x7F:
-        encoded.append(value & 0x7F | 0x80)
-        value >>= 7
-    encoded.append(value)
-    return bytes(encoded)
 
 
 def tag_of(name: str) -> int:

@@ -10,10 +10,11 @@ from gaia.command.v1 import snapshot_pb2
 from gaia.task.v1 import task_pb2
 from google.protobuf.message import Message
 
+from gaia_grpc.common.wire import varint
 from gaia_grpc.errors import InvariantError, StorageDamagedError
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
-from gaia_grpc.state.base.snapshot_codec import FORMAT, MAX_RECORD_BYTES, frame, tag_of, varint
+from gaia_grpc.state.base.snapshot_codec import FORMAT, MAX_RECORD_BYTES, frame, tag_of
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
 from tests.state.harness import Log

@@ -12,8 +12,8 @@ import pytest
 from gaia.command.v1 import metrics_record_pb2, snapshot_pb2
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.common.wire import varint
 from gaia_grpc.errors import StorageDamagedError
-from gaia_grpc.state.base.snapshot_codec import varint
 from gaia_grpc.state.metrics import sources
 from gaia_grpc.state.restore import read_varint
 from gaia_grpc.state.windows import timelines
