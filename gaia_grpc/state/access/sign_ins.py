@@ -10,8 +10,6 @@ from gaia_grpc.state.access.record import TEACHER, Principal
 from gaia_grpc.state.base.sorted_keys import SortedKeys
 
 REMOVED_AT_ONCE: Final = 50
-STEPWISE_SIGN_OUT_LEVEL: Final = 29
-"""A sign-in removes only a few principals of ended ones. Below it, it removes them all."""
 
 
 def signs_in(known: Principal) -> bool:

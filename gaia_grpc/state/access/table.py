@@ -32,7 +32,6 @@ from gaia_grpc.state.access.record import (
 )
 from gaia_grpc.state.access.sign_ins import (
     REMOVED_AT_ONCE,
-    STEPWISE_SIGN_OUT_LEVEL,
     SignIns,
     signs_in,
 )
@@ -43,6 +42,7 @@ from gaia_grpc.state.base.commands import (
     LEAVING_LEVEL,
     PROBATION_LEVEL,
     SHARES_LEVEL,
+    STEPWISE_SIGN_OUT_LEVEL,
 )
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import refused
