@@ -77,6 +77,7 @@ class ShortCollections:
             young = sum(len(gc.get_objects(generation)) for generation in range(_FULL))
             growth, passed_s = young - before, now_s - counted_s
             if young > MAX_YOUNG:
+                await asyncio.sleep(WAKE_EVERY_S / 4)  # so that no call waits for both visits
                 gc.collect()
                 young = 0
             before, counted_s = young, time.thread_time()

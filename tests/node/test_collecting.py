@@ -82,8 +82,8 @@ async def test_a_table_that_drops_as_much_as_it_adds_leaves_few_young_objects(
     async def most_young() -> int:
         gc.collect()
         counts = []
-        for _ in range(12):
-            records.extend([number] for number in range(MAX_YOUNG // 4))
+        for _ in range(24):
+            records.extend([number] for number in range(MAX_YOUNG // 8))
             await asyncio.sleep(0)
             counts.append(len(gc.get_objects(0)) + len(gc.get_objects(1)))
         return max(counts)
