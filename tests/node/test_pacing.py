@@ -48,6 +48,14 @@ def test_a_snapshot_that_is_awaited_always_hurries():
     assert paced.pause_s == HURRIED_PAUSE_S
 
 
+@pytest.mark.parametrize(
+    ("hurries", "paused_s", "slice_s"),
+    [(True, 0.001, 0.001), (True, 0.012, 0.006), (True, 0.5, 0.010), (False, 0.5, 0.001)],
+)
+def test_a_hurried_snapshot_takes_longer_slices_of_a_busy_loop(hurries, paused_s, slice_s):
+    assert Pacing(is_awaited=hurries).slice_s(paused_s) == slice_s
+
+
 @pytest.mark.parametrize("growth_a_second", [0.001, 0.005, 0.0099, 0.011, 0.05, 1.0])
 def test_the_log_is_bounded_even_if_only_a_hurried_snapshot_advances(growth_a_second):
     paced, growth, needed_s = Pacing(is_awaited=False), 0.0, 20

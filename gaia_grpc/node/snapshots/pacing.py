@@ -4,7 +4,7 @@ A snapshot slows every call down. That is worthwhile only while the log grows qu
 log can't be shortened before the snapshot is complete.
 
     the log                                    share of the loop
-    grows quickly, beyond `GENTLE_GROWTH`      a half (the snapshot hurries)
+    grows quickly, beyond `GENTLE_GROWTH`      up to a half (the snapshot hurries)
     grows quickly, below that                  a fifth
     grows slowly                               a sixteenth, so that most calls meet no slice
     does not grow                              a fifth
@@ -16,6 +16,7 @@ grown by 45 % of its limit, unless the log grows so quickly that the snapshot hu
 
 from __future__ import annotations
 
+SLICE_S, MAX_SLICE_S = 0.001, 0.010
 HURRIED_PAUSE_S = 0.001
 GENTLE_PAUSE_S = 0.004
 LONG_PAUSE_S = 0.015
@@ -29,7 +30,7 @@ IDLE_MS = 100
 
 
 class Pacing:
-    """The pauses between the slices of one snapshot."""
+    """The slices of one snapshot, and the pauses between them."""
 
     def __init__(self, *, is_awaited: bool) -> None:
         self.is_awaited = is_awaited
@@ -40,8 +41,20 @@ class Pacing:
         self._idle_ms = IDLE_MS
 
     @property
+    def _hurries(self) -> bool:
+        return self.is_awaited or (self._quick_ms > 0 and self._growth >= GENTLE_GROWTH)
+
+    def slice_s(self, paused_s: float) -> float:
+        """Returns the length of the slice after a pause that really took `paused_s`.
+
+        On an overloaded loop each pause lasts a long iteration. With slices of a fixed length, the
+        snapshot would fall ever further behind, and the log would fill the memory.
+        """
+        return min(max(paused_s / 2, SLICE_S), MAX_SLICE_S) if self._hurries else SLICE_S
+
+    @property
     def pause_s(self) -> float:
-        if self.is_awaited or (self._quick_ms and self._growth >= GENTLE_GROWTH):
+        if self._hurries:
             return HURRIED_PAUSE_S
         return GENTLE_PAUSE_S if self._quick_ms or self._idle_ms >= IDLE_MS else LONG_PAUSE_S
 

@@ -1,6 +1,6 @@
 """Takes snapshots of this peer's own state, then shortens the log.
 
-The state is frozen at one index and copied in slices of a millisecond, while commands go on being
+The state is frozen at one index and copied in short slices (pacing.py), while commands go on being
 applied (`gaia_grpc.state.base.snapshot`). A thread of its own writes the file. Committed entries
 may be applied here before this peer's own disk holds them. So a snapshot is complete only once the
 log is durable up to its index: it must never cover more than the log that it replaces.
@@ -33,7 +33,6 @@ from gaia_grpc.raft.types import SnapshotMeta
 from gaia_grpc.state.base.snapshot_codec import SnapshotEncoder
 from gaia_grpc.storage.api import SnapshotStore, SnapshotWriter
 
-SLICE_NS = 1_000_000
 SCALE_FROM_BYTES = 128 << 20
 """After a larger snapshot, the log may grow in proportion: by default to half of that snapshot. So
 the disk writes for each byte of the log do not grow with the state."""
@@ -291,9 +290,11 @@ class Snapshots:
         """
         chunks: list[bytes] = []
         size_bytes, more = 0, True
+        paused_s = 0.0
         while more:
+            slice_ns = self._pacing.slice_s(paused_s) * 1e9
             started_ns = time.perf_counter_ns()
-            while more and time.perf_counter_ns() - started_ns < SLICE_NS:
+            while more and time.perf_counter_ns() - started_ns < slice_ns:
                 chunk = encoder.take(_RECORDS)
                 more = chunk != b""
                 chunks.append(chunk)
@@ -304,4 +305,6 @@ class Snapshots:
             if size_bytes >= _WRITE_BYTES or not more:
                 await self._disk.run(partial(writer.write, b"".join(chunks)))
                 chunks, size_bytes = [], 0
+            pause_began_s = time.monotonic()
             await asyncio.sleep(self._pacing.pause_s)
+            paused_s = time.monotonic() - pause_began_s
