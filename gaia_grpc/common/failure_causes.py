@@ -15,10 +15,10 @@ if TYPE_CHECKING:
     from gaia.task.v1 import task_pb2
 
 MAX_CHARACTERS: Final = 300
-"""Of a message; later differences don't count."""
+"""The length to which a message is cut; later differences don't count."""
 ID_DIGITS: Final = 12
 GAP: Final = "…"
-LEAST_RANDOM_LETTERS: Final = 16
+MIN_RANDOM_LETTERS: Final = 16
 
 _PART: Final = re.compile(
     r"""(?P<address>(?:[\w+-]{1,20}+://|(?<![^\s'"(=])/)[^\s'"`<>]++)|[\w@+-]++""", re.ASCII
@@ -42,7 +42,7 @@ def _general(part: re.Match[str]) -> str:
 
 def _is_random(word: str) -> bool:
     """A random id may have no digit. It has more capitals than the name of a class."""
-    if len(word) < LEAST_RANDOM_LETTERS or word.isupper():
+    if len(word) < MIN_RANDOM_LETTERS or word.isupper():
         return False
     return 4 * sum(map(str.isupper, word)) > len(word)
 

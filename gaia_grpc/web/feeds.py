@@ -33,7 +33,7 @@ LINGER_S = 10.0
 
 
 LEAST_PAUSE_S = 0.05
-LONGEST_PAUSE_S = 60.0
+MAX_PAUSE_S = 60.0
 PAUSE_PER_READ = 4
 RETRY_S = 1.0
 
@@ -207,7 +207,7 @@ async def repeat_sparingly(interval_s: float, read: Callable[[], Awaitable[None]
         begin_s = time.monotonic()
         has_answer = await poll(read)
         pause_s = PAUSE_PER_READ * (time.monotonic() - begin_s) if has_answer else 0.0
-        await asyncio.sleep(max(interval_s, min(pause_s, LONGEST_PAUSE_S)))
+        await asyncio.sleep(max(interval_s, min(pause_s, MAX_PAUSE_S)))
 
 
 async def insist(read: Callable[[], Awaitable[None]]) -> None:
