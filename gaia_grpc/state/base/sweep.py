@@ -58,6 +58,11 @@ class _Queue(Generic[Item]):
         if self._start == BLOCK_ITEMS:
             self._blocks.popleft()
             self._start = 0
+        elif self._start > self.length and len(self._blocks) == 1:
+            # A quiet queue would keep its removed items for months, until the block is full.
+            times, items = self._last
+            self._last = self._blocks[0] = (times[self._start :], items[self._start :])
+            self._start = 0
         return entry
 
     def frozen(self) -> Iterator[tuple[int, Item]]:
