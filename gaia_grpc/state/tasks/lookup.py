@@ -47,10 +47,12 @@ class TaskLookup:
         if (key := task.key) is not None:
             del self._by_key[key]
             known = self._numbers_by_key[key[1]]
-            if isinstance(known, int) or len(known) == 1:
+            if isinstance(known, int):
                 del self._numbers_by_key[key[1]]
-            else:
-                del known[bisect_left(known, task.number)]
+                return
+            del known[bisect_left(known, task.number)]
+            if len(known) == 1:
+                self._numbers_by_key[key[1]] = known[0]
 
     def find(self, task_id: str) -> Task | None:
         return self.by_number.get(task_number_of(task_id))

@@ -9,6 +9,7 @@ import pytest
 from gaia_grpc.state.tasks import queries
 from gaia_grpc.state.tasks.number_runs import BLOCK_SIZE, _type_mark
 from gaia_grpc.state.tasks.record import CANCELLED, CLAIMED, FAILED, PENDING, task_id_of
+from tests.sim.system.checks.contents import contents_of, differences
 from tests.state.harness import Log
 from tests.state.snapshot_checks import restored, whole
 
@@ -107,6 +108,8 @@ def test_a_key_finds_its_tasks_in_all_scopes_until_they_are_removed():
     while found:
         delete(log, found.pop(len(found) // 2))
         assert listed(log, idempotency_key="essay-7") == found
+        loaded = restored(whole(log.machine))
+        assert not list(differences(contents_of(log.machine), contents_of(loaded)))
     assert list(log.tasks()._store._lookup._numbers_by_key) == ["essay-70"]
 
 
