@@ -38,7 +38,7 @@ VALUES = {
 IDENTITIES = (("event_id",), ("source_id", "source_epoch", "sequence"))
 """A batch has one or the other."""
 NUMBERS = ("_token", "incarnation", "version")
-SYNONYMS = {"claimed_by": "session_id", "depends_on": "task_id"}
+SYNONYMS = {"claimed_by": "session_id", "depends_on": "task_id", "after_task_id": "task_id"}
 LEFT_OUT = ("page_token", "request_id", "cluster_id", "wait", "omissions", "idempotency_key")
 """Tokens come from answers. A call that waits would need a second one to end it."""
 
@@ -120,7 +120,8 @@ class Requests:
             message.value = draw.choice([b"1", b"2"])
         if message.DESCRIPTOR.name == "CancelChildTasksRequest":
             message.idempotency_keys[:] = [draw.choice("ab")]
-        if message.DESCRIPTOR.name == "Schedule" and message.HasField("task"):
+        if message.DESCRIPTOR.name == "Schedule":
+            message.task.task_type = message.task.task_type or "part"
             message.task.ClearField("headers")
         if message.DESCRIPTOR.name == "MetricBatch":
             for name in draw.choice(IDENTITIES):
