@@ -18,6 +18,7 @@ from gaia_grpc.services.port.budget import SMALL_BYTES
 from gaia_grpc.services.port.calls import Calls, StreamCall, UnaryCall
 from gaia_grpc.services.port.error_table import CallFailed, WireError, error_trailers
 from gaia_grpc.services.port.reading import Deserializer, deferring, tolerant
+from gaia_grpc.services.port.tracebacks import drop_traceback_when_done
 
 LEADER_KEY = "gaia-leader"
 
@@ -98,6 +99,9 @@ async def _abort(context: GrpcContext, code: grpc.StatusCode, text: str, trailer
         await context.abort(code, text, trailers)
     except grpc.aio.InternalError as error:  # the client has left
         raise asyncio.CancelledError from error
+    except grpc.aio.AbortError as error:
+        drop_traceback_when_done(error)
+        raise
 
 
 class CallInterceptor(grpc.aio.ServerInterceptor):

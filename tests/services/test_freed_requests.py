@@ -1,0 +1,72 @@
+"""A call that fails or is cancelled frees its messages without a garbage collection."""
+
+import asyncio
+import gc
+from types import FrameType
+
+import pytest
+from gaia.task.v1 import task_pb2
+
+from tests.support.served_peer import TIMEOUT_S, eventually, failure_of, serve_peer
+
+LARGE = bytes(100_000)
+
+
+async def fail_a_large_call(peer):
+    request = task_pb2.EnqueueTaskRequest(task_type="grade", payload=LARGE, depends_on=["t-1"])
+    await failure_of(peer.tasks.EnqueueTask(request, timeout=TIMEOUT_S))
+
+
+async def fail_a_small_call(peer):
+    request = task_pb2.CompleteTaskRequest(task_id="t-000000000009", claim_token=1)
+    await failure_of(peer.tasks.CompleteTask(request, timeout=TIMEOUT_S))
+
+
+async def fail_a_stream(peer):
+    request = task_pb2.WatchTasksRequest(task_id="no id")
+    await failure_of(peer.tasks.WatchTasks(request, timeout=TIMEOUT_S))
+
+
+async def cancel_a_call(peer):
+    arrived = asyncio.Event()
+
+    async def never_commit(*_, **__):
+        arrived.set()
+        await asyncio.Event().wait()
+
+    peer.node._propose = never_commit
+    call = peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="grade", payload=LARGE))
+    await arrived.wait()
+    call.cancel()
+
+
+async def cancel_a_stream(peer):
+    watch = peer.tasks.WatchTasks(task_pb2.WatchTasksRequest())
+    await watch.read()
+    watch.cancel()
+
+
+def frames_in_cycles():
+    gc.set_debug(gc.DEBUG_SAVEALL)
+    try:
+        gc.collect()
+        return [each.f_code for each in gc.garbage if isinstance(each, FrameType)]
+    finally:
+        gc.set_debug(0)
+        gc.garbage.clear()
+
+
+@pytest.mark.parametrize(
+    "end", [fail_a_large_call, fail_a_small_call, fail_a_stream, cancel_a_call, cancel_a_stream]
+)
+async def test_no_frame_of_the_port_is_left_in_a_cycle(end):
+    gc.collect()
+    gc.disable()
+    try:
+        async with serve_peer() as peer:
+            await end(peer)
+            await eventually(lambda: not peer.port.calls.is_busy)
+        left = frames_in_cycles()
+    finally:
+        gc.enable()
+    assert not [code.co_qualname for code in left if "/gaia_grpc/services/" in code.co_filename]
