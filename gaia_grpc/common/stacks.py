@@ -7,6 +7,7 @@ import faulthandler
 import os
 import signal
 from collections import Counter
+from collections.abc import Collection
 from contextlib import suppress
 from types import FrameType
 from typing import Any
@@ -34,13 +35,18 @@ def _print_tasks(_number: int, _frame: FrameType | None) -> None:
         tasks = asyncio.all_tasks()
     except RuntimeError:  # no loop runs
         tasks = set()
+    with suppress(OSError):  # an exception would be raised in the interrupted code
+        os.write(STDERR, f"{describe_tasks(tasks)}\n{END_LINE}\n".encode(errors="replace"))
+
+
+def describe_tasks(tasks: Collection[asyncio.Task[Any]]) -> str:
+    """Returns a line for each place at which some of the tasks wait."""
     counts = Counter(_describe_awaits(task) for task in tasks)
     lines = [f"{len(tasks)} asyncio tasks (count, and calls with the innermost last):"]
     lines += [f"  {count} {awaits}" for awaits, count in counts.most_common(MAX_TASK_LINES)]
     if len(counts) > MAX_TASK_LINES:
         lines.append(f"  and {len(counts) - MAX_TASK_LINES} other stacks")
-    with suppress(OSError):  # an exception would be raised in the interrupted code
-        os.write(STDERR, "\n".join([*lines, END_LINE, ""]).encode(errors="replace"))
+    return "\n".join(lines)
 
 
 def _describe_awaits(task: asyncio.Task[Any]) -> str:

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
+import gc
 import shlex
 import shutil
 from dataclasses import dataclass
 from pathlib import Path
 
+from gaia_grpc.common.stacks import describe_tasks
 from gaia_grpc.errors import StartupError
 from gaia_grpc.testing.cluster import LIVE, Cluster
 from gaia_grpc.testing.guard import GUARD
@@ -15,6 +18,7 @@ from gaia_grpc.testing.process import ServerProcess
 
 KEEP_OPTION = "--gaia-keep-cluster"
 LOGS, STACKS, KEPT = "gaia peers", "gaia stacks", "gaia kept cluster"
+OWN_TASKS = "gaia asyncio tasks of the test"
 """Titles of the sections of a report."""
 
 Section = tuple[str, str]
@@ -72,6 +76,15 @@ class Failures:
                 shutil.rmtree(each.root, ignore_errors=True)
             GUARD.forget(each.root)
         return sections if has_failed else []
+
+
+def describe_own_tasks() -> list[Section]:
+    """Returns where this process's asyncio tasks wait. A timeout's traceback ends in the loop."""
+    # `asyncio.all_tasks` needs the test's loop, which has stopped, and which any plugin may own.
+    # `isinstance` would evaluate lazy proxies.
+    tasks = [each for each in gc.get_objects() if issubclass(type(each), asyncio.Task)]
+    waiting = [each for each in tasks if not each.done() and not each.get_loop().is_closed()]
+    return [(OWN_TASKS, describe_tasks(waiting))] if waiting else []
 
 
 def _detach(cluster: Cluster) -> _Detached:

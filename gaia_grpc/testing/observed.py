@@ -64,7 +64,8 @@ class ObservedCluster:
     def logs(self) -> str:
         """Returns the end of every peer's log, for people."""
         return "\n".join(
-            f"--- {peer.node_id} (exit code {peer.exit_code}) ---\n{peer.log_tail()}"
+            f"--- {peer.node_id} ({'running' if peer.running else f'exit code {peer.exit_code}'})"
+            f" ---\n{peer.log_tail()}"
             for peer in self._peers.values()
         )
 

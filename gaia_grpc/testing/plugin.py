@@ -27,7 +27,7 @@ from gaia_grpc.app import App
 from gaia_grpc.client import Worker
 from gaia_grpc.client._typed._caller import Caller
 from gaia_grpc.testing._apps import Apps
-from gaia_grpc.testing._failures import KEEP_OPTION, KEPT, Failures
+from gaia_grpc.testing._failures import KEEP_OPTION, KEPT, Failures, describe_own_tasks
 from gaia_grpc.testing.cluster import ERROR_HOOKS, LIVE, Cluster
 from gaia_grpc.testing.leaks import NoLeaks
 from gaia_grpc.testing.process import PATIENCE_S
@@ -212,14 +212,26 @@ def pytest_runtest_makereport(
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
     """Adds the peers' logs and stacks to the report of a failed test."""
     report = yield
-    report.sections += _FAILURES.conclude(has_failed=report.failed)
+    if report.failed and _has_timed_out(call):
+        report.sections += describe_own_tasks()
+    for title, text in _FAILURES.conclude(has_failed=report.failed):
+        if title == KEPT:  # for the summary; pytest-xdist passes on a report's attributes
+            vars(report).setdefault(KEPT, []).append(text)
+        else:
+            report.sections.append((title, text))
     return report
+
+
+def _has_timed_out(call: pytest.CallInfo[None]) -> bool:
+    """pytest-timeout has no exception class of its own."""
+    error = call.excinfo.value if call.excinfo else None
+    return isinstance(error, pytest.fail.Exception) and str(error).startswith("Timeout")
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     """Says how to inspect and end kept clusters, even if pytest shows no sections of reports."""
     reports = [*terminalreporter.getreports("failed"), *terminalreporter.getreports("error")]
-    for title, text in (section for report in reports for section in report.sections):
-        if title == KEPT:
-            terminalreporter.section(title)
+    for report in reports:
+        for text in vars(report).pop(KEPT, ()):
+            terminalreporter.section(KEPT)
             terminalreporter.write_line(text)

@@ -50,6 +50,21 @@ def blocked(gaia_cluster):
 def test_hangs(blocked):
     blocked.status("n1")
 """
+HANGING_ASYNC_TEST = """
+import asyncio, signal, sys, threading, time, pytest
+
+def time_out_once_the_loop_waits():
+    main = threading.main_thread().ident
+    while sys._current_frames()[main].f_code.co_name != "select":
+        time.sleep(0.01)
+    signal.pthread_kill(main, signal.SIGALRM)
+
+@pytest.mark.timeout(600, method="signal")
+@pytest.mark.asyncio
+async def test_hangs():
+    threading.Thread(target=time_out_once_the_loop_waits).start()
+    await asyncio.sleep(60)
+"""
 FAILING_TESTS = """
 import pytest
 from gaia_grpc.testing import Cluster
@@ -124,6 +139,12 @@ def test_a_test_that_times_out_shows_where_a_blocked_peer_is_stuck(tmp_path: Pat
     assert not list((tmp_path / "tmp").glob("gaia-*"))
 
 
+def test_an_async_test_that_times_out_shows_its_own_await(tmp_path: Path) -> None:
+    output = run_pytest(tmp_path, HANGING_ASYNC_TEST, "-p", "pytest_asyncio.plugin")
+    line = HANGING_ASYNC_TEST.splitlines().index("    await asyncio.sleep(60)") + 1
+    assert f"test_hangs (test_app.py:{line}) > sleep" in output, output
+
+
 def test_the_option_keeps_only_the_failed_cluster_and_its_commands_work(tmp_path: Path) -> None:
     output = run_pytest(tmp_path, FAILING_TESTS, "--gaia-keep-cluster")
     [pid] = {int(found) for found in re.findall(r"n1: pid (\d+)", output)}
@@ -132,6 +153,8 @@ def test_the_option_keeps_only_the_failed_cluster_and_its_commands_work(tmp_path
     try:
         assert "1 failed, 1 passed" in output
         assert "asyncio tasks" in output
+        assert "--- n1 (running) ---" in output
+        assert output.count("End it:") == 1
         assert len(list((tmp_path / "tmp").glob("gaia-*"))) == 1
         inspect = [sys.executable, "-m", "gaia_grpc", *commands["Inspect"].split()[1:]]
         assert "leader" in subprocess.check_output(inspect, env=peer_environment(), text=True)
