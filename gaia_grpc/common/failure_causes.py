@@ -1,6 +1,7 @@
 """Groups failed tasks by their cause, for the operator page and for `gaia tasks dead`.
 
 A cause is the task's type, its error's type, and its error's message without ids, numbers and URLs.
+An HTTP status is kept, so that a rejected key does not hide in an outage.
 """
 
 from __future__ import annotations
@@ -21,9 +22,13 @@ GAP: Final = "…"
 MIN_RANDOM_LETTERS: Final = 16
 
 _PART: Final = re.compile(
-    r"""(?P<address>(?:[\w+-]{1,20}+://|(?<![^\s'"(=])/)[^\s'"`<>]++)|[\w@+-]++""", re.ASCII
+    r"""(?P<address>(?:[\w+-]{1,20}+://|(?<![^\s'"(=])/)[^\s'"`<>]++)"""
+    r"|(?P<status>(?:http(?:/[\d.]{1,3}+|[ _]?error|_status)?|status(?:[ _]?code)?|error[ _]?code)"
+    r"""[ :='"]{1,4}+[1-5]\d\d(?![\w@+-]))"""
+    r"|[\w@+-]++",
+    re.ASCII | re.IGNORECASE,
 )
-"""A URL, a path, or a word."""
+"""A URL or a path, an HTTP status with the words that announce it, or a word."""
 _ID: Final = re.compile(r"[0-9@]|\A[a-f]{8,}+\Z")
 _GAPS: Final = re.compile(rf"{GAP}(?:[ .,:/'\"]{{0,4}}+{GAP})++")
 """Such as a time, an IP address, or a list of ids."""
@@ -37,6 +42,8 @@ def main_line(error: str) -> str:
 
 def _general(part: re.Match[str]) -> str:
     word = part[0]
+    if part["status"]:
+        return word
     return GAP if part["address"] or _ID.search(word) or _is_random(word) else word
 
 
@@ -81,7 +88,7 @@ class FailureGroup:
 
     @property
     def error(self) -> str:
-        """The cause. If all tasks have the same numbers, such as an HTTP status, it has them."""
+        """The cause. If all tasks have the same numbers, it has them."""
         return self.cause.example if self.is_uniform else self.cause.text
 
     def fields(self) -> dict[str, str | int]:

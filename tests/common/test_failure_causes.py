@@ -28,6 +28,11 @@ def failed(error, error_type="", task_type="mark", **fields):
         ("page 3 is empty\nand more", "page … is empty"),
         ("Traceback (most recent call last):\n  File x\nKeyError: 'rubric'", "KeyError: 'rubric'"),
         ("", ""),
+        ("HTTP 401 from provider after 250 ms", "HTTP 401 from provider after … ms"),
+        ("Error code: 429 - {'status': 503}", "Error code: 429 - {'status': 503}"),
+        ("status code 500, status_code=502", "status code 500, status_code=502"),
+        ("HTTP Error 403, HTTP/1.1 404", "HTTP Error 403, HTTP/1.1 404"),
+        ("status 4012, status 999, substatus 401", "status …, status …, substatus …"),
     ],
 )
 def test_a_cause_has_no_ids_numbers_and_urls(error, text):
