@@ -145,8 +145,18 @@ def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
 
 def _error_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
     """Returns a row for each line of the last error. On a terminal, the table wraps long lines."""
-    first, *others = _error_text(task.last_error_type, task.last_error).splitlines()
+    first, *others = _error_text(_last_error_type(task), task.last_error).splitlines()
     return [("last error", first), *(("", each) for each in others)]
+
+
+def _last_error_type(task: task_pb2.Task) -> str:
+    """A cancellation or a deadline replaces the last error, but leaves the type of the old one."""
+    if task.state == task_pb2.TASK_STATE_CANCELLED:
+        return ""
+    for event in reversed(task.history):
+        if event.error == task.last_error and event.kind != task_pb2.TASK_EVENT_KIND_DEAD_LETTERED:
+            return event.error_type if event.error else task.last_error_type
+    return task.last_error_type
 
 
 def _error_text(error_type: str, error: str) -> str:

@@ -116,7 +116,9 @@ def list_tasks(
         ),
         "no tasks",
     )
-    print_cut_off(found, len(found.tasks), " or --state, --type")
+    if found.tasks:
+        next_page = f"--after {found.tasks[-1].task_id}"
+        print_cut_off(found, len(found.tasks), f", {next_page} or --state, --type")
 
 
 @app.command("watch")

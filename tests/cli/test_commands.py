@@ -165,7 +165,8 @@ def test_lists_are_read_page_by_page_up_to_the_limit(gaia: Gaia) -> None:
     assert len({task["taskId"] for task in whole["tasks"]}) == 2_000
     _, out, err = gaia("tasks", "list", "--type", "cli.many")
     assert out.count("cli.many") == 100
-    assert err == "showing 100, more exist: --limit N or --state, --type\n"
+    last = whole["tasks"][99]["taskId"]
+    assert err == f"showing 100, more exist: --limit N, --after {last} or --state, --type\n"
     assert gaia("tasks", "list", "--type", "cli.many", "--limit", "2000")[2] == ""
     part = answer(gaia, "tasks", "list", "--type", "cli.many", "--limit", "1500", "--json")
     assert part["tasks"] == whole["tasks"][:1_500]
@@ -431,8 +432,21 @@ def test_dead_letters_are_counted_listed_and_requeued_by_their_cause(gaia: Gaia)
     ):
         assert "--cause" in gaia("tasks", "requeue", *wrong)[2]
     assert gaia("tasks", "requeue", *cause)[1] == "requeued 2 of 2 tasks\n"
+    unknown = "no dead letter has this cause; list causes: gaia tasks dead --by-cause\n"
+    assert gaia("tasks", "requeue", *cause) == (0, "", unknown)
+    assert answer(gaia, "tasks", "requeue", *cause, "--json")["requeued"] == []
     assert re.search(r"KeyError: rubric\n +\S?second line\n", gaia("tasks", "get", bug)[1])
     assert gaia("tasks", "requeue", "--failed", *only)[1] == "requeued 1 of 1 task\n"
+
+
+def test_the_reason_of_a_cancellation_does_not_get_the_type_of_an_old_error(gaia: Gaia) -> None:
+    task_id = fail_for_good(gaia, register(gaia, "cli-old-type"), "cli.old-type", "ValueError")
+    assert re.search(r"^last error +ValueError: the", gaia("tasks", "requeue", task_id)[1], re.M)
+    assert gaia("tasks", "cancel", task_id, "--reason", "not needed")[0] == 0
+    assert re.search(r"^last error +not needed$", gaia("tasks", "get", task_id)[1], re.M)
+    assert gaia("tasks", "requeue", task_id)[0] == 0
+    assert re.search(r"^last error +not needed$", gaia("tasks", "get", task_id)[1], re.M)
+    assert gaia("tasks", "cancel", task_id)[0] == 0
 
 
 def test_tasks_are_listed_from_the_newest_and_by_key(gaia: Gaia) -> None:
