@@ -44,8 +44,23 @@ VERDICT = """async (isWritable) => {
     return bad + rest;
 }"""
 
+KEEP_MESSAGES = """() => {
+    const start = window.setTimeout;
+    window.setTimeout = (call, ms, ...rest) => start(call, ms === 5000 ? 300000 : ms, ...rest);
+}"""
+"""A confirmation ends after 5 s, which a slow machine could miss."""
 
-async def fail_tasks(client: Client, task_type: str, *errors: str) -> None:
+DROP_CHANGES = """() => {
+    const parse = JSON.parse;
+    JSON.parse = (text) => {
+        const message = parse(text);
+        if (message?.type === "changed") delete message.task;
+        return message;
+    };
+}"""
+
+
+async def fail_tasks(client: Client, task_type: str, *errors: str, error_type: str = "") -> None:
     """Lets tasks fail for good, one for each error."""
     for _ in errors:
         await client.tasks.enqueue(task_type, b"page 3", max_retries=0)
@@ -58,7 +73,7 @@ async def fail_tasks(client: Client, task_type: str, *errors: str) -> None:
         task_types=[task_type],
     )
     for task, error in zip(claimed.tasks, errors, strict=True):
-        await client.tasks.fail(task, error=error)
+        await client.tasks.fail(task, error=error, error_type=error_type)
 
 
 async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None:
@@ -91,6 +106,36 @@ async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None
             await check_access(page)
     states = [each.state async for each in site.client.tasks.list(task_type="grade")]
     assert states == [task_pb2.TASK_STATE_PENDING] * 3
+
+
+async def test_actions_show_their_result_without_a_refresh(site: Site) -> None:
+    await fail_tasks(site.client, "quiet", "no rubric", error_type="ValueError")
+    [task] = [each async for each in site.client.tasks.list(task_type="quiet")]
+    async with visit(site.browser, site.link("/cluster")) as operator:
+        page = operator.page
+        await page.set_viewport_size({"width": 1366, "height": 400})
+        await page.evaluate(KEEP_MESSAGES)
+        see_why = page.get_by_role("row", name="quiet").get_by_role("button", name="See why")
+        await see_why.evaluate("(button) => (button.scrollIntoView(false), button.click())")
+        await expect(page.locator(".why li")).to_be_in_viewport()
+        await page.get_by_role("button", name="Try 1 again").click()
+        await expect(page.get_by_role("row", name="quiet").locator(".bad")).to_have_count(0)
+        await expect(page.locator(".why [role=status]")).to_contain_text("in the queue again")
+
+        await page.get_by_role("button", name="Pause quiet").click()
+        await page.get_by_label("Reason").fill("a bad prompt")
+        await page.keyboard.press("Enter")
+        await expect(page.locator(".pausing [role=status]")).to_have_text("This type is paused.")
+        await page.get_by_role("button", name="Resume quiet").click()
+        await expect(page.locator(".pausing [role=status]")).to_have_text("This type is resumed.")
+
+        await page.get_by_role("search").locator("input").fill(task.task_id)
+        await page.keyboard.press("Enter")
+        await expect(page.locator(".task pre").first).to_have_text("ValueError: no rubric")
+        await page.evaluate(DROP_CHANGES)
+        await page.get_by_role("button", name="Cancel task").click()
+        await expect(page.locator("h1")).to_have_text(f"{task.task_id} Cancelled")
+        await expect(page.locator(".task pre").first).to_have_text("cancelled on the operator page")
 
 
 async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:

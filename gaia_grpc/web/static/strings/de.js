@@ -514,7 +514,7 @@ export const cluster = {
   noError: "Kein Grund angegeben",
   tryAgain: (count) => `${number.format(count)} erneut versuchen`,
   trying: "Versuche…",
-  skippedChildren: (count) => `${plural(count, "Task", "Tasks")} übersprungen, weil der Flow schon weitergelaufen ist.`,
+  skippedChildren: (count, cause) => `${plural(count, "Task", "Tasks")} übersprungen, weil der Flow schon weitergelaufen ist. Trotzdem einreihen: gaia tasks requeue --cause ${cause} --include-children`,
   outcomeUsed: "Der Flow ist ohne diesen Task weitergelaufen.",
   tried: (count) => `${plural(count, "Task ist", "Tasks sind")} wieder in der Warteschlange.`,
 
@@ -570,6 +570,7 @@ export const cluster = {
   otherCauses: (count) => `mit ${plural(count, "weiteren Ursache", "weiteren Ursachen")}`,
   notRequeued: (count) => `${plural(count, "Task ließ", "Tasks ließen")} sich nicht erneut einreihen: Eine Abhängigkeit ist fehlgeschlagen, oder der Zustand hat sich geändert.`,
   pause: "Pausieren", resume: "Fortsetzen", pauseReason: "Grund", pauseType: "Diesen Typ pausieren",
+  typePaused: "Dieser Typ ist pausiert.", typeResumed: "Dieser Typ läuft wieder.",
   cancelTask: "Task abbrechen", cancelReason: "auf der Betriebsseite abgebrochen",
   course: "Schritte, Wartezeiten und untergeordnete Tasks",
   earlierRows: (count) => `${plural(count, "früherer Eintrag wird", "frühere Einträge werden")} nicht gezeigt.`,

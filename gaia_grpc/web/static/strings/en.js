@@ -529,7 +529,7 @@ export const cluster = {
   noError: "No reason given",
   tryAgain: (count) => `Try ${number.format(count)} again`,
   trying: "Trying…",
-  skippedChildren: (count) => `Skipped ${plural(count, "child task", "child tasks")} whose flow has continued.`,
+  skippedChildren: (count, cause) => `Skipped ${plural(count, "child task", "child tasks")} whose flow has continued. To requeue anyway: gaia tasks requeue --cause ${cause} --include-children`,
   outcomeUsed: "Its flow has continued without it.",
   tried: (count) => `${plural(count, "task is", "tasks are")} in the queue again.`,
 
@@ -585,6 +585,7 @@ export const cluster = {
   otherCauses: (count) => `with ${plural(count, "other cause", "other causes")}`,
   notRequeued: (count) => `${plural(count, "task", "tasks")} could not be requeued: a dependency has failed, or the state has changed.`,
   pause: "Pause", resume: "Resume", pauseReason: "Reason", pauseType: "Pause this type",
+  typePaused: "This type is paused.", typeResumed: "This type is resumed.",
   cancelTask: "Cancel task", cancelReason: "cancelled on the operator page",
   course: "Steps, waits and children",
   earlierRows: (count) => `${plural(count, "earlier entry is", "earlier entries are")} not shown.`,

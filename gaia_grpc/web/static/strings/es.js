@@ -515,7 +515,7 @@ export const cluster = {
   noError: "Sin motivo indicado",
   tryAgain: (count) => `Reintentar ${number.format(count)}`,
   trying: "Reintentando…",
-  skippedChildren: (count) => `${plural(count, "tarea omitida", "tareas omitidas")} porque su flujo ya ha continuado.`,
+  skippedChildren: (count, cause) => `${plural(count, "tarea omitida", "tareas omitidas")} porque su flujo ya ha continuado. Para forzarlo: gaia tasks requeue --cause ${cause} --include-children`,
   outcomeUsed: "Su flujo ha continuado sin ella.",
   tried: (count) => `${plural(count, "tarea está", "tareas están")} de nuevo en la cola.`,
 
@@ -571,6 +571,7 @@ export const cluster = {
   otherCauses: (count) => `con ${plural(count, "causa más", "causas más")}`,
   notRequeued: (count) => `${plural(count, "tarea no volvió", "tareas no volvieron")} a la cola: falló una dependencia o cambió el estado.`,
   pause: "Pausar", resume: "Reanudar", pauseReason: "Motivo", pauseType: "Pausar este tipo",
+  typePaused: "Este tipo está en pausa.", typeResumed: "Este tipo se ha reanudado.",
   cancelTask: "Cancelar la tarea", cancelReason: "cancelada en la página de operación",
   course: "Pasos, esperas y subtareas",
   earlierRows: (count) => `${plural(count, "entrada anterior no se muestra", "entradas anteriores no se muestran")}.`,
