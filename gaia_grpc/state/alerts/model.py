@@ -14,6 +14,7 @@ most LOW (listing.py). The floor is checked every 5 s too.
 
 from __future__ import annotations
 
+from binascii import crc32
 from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple, TypeAlias
 
@@ -21,7 +22,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import metrics_record_pb2
 
 from gaia_grpc.state.alerts.app_rates import AppRates
-from gaia_grpc.state.alerts.episode_store import EpisodeKey, next_tick
+from gaia_grpc.state.alerts.episode_store import TICK_MS, EpisodeKey, next_tick
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
 from gaia_grpc.state.base.commands import APP_LEVEL, LIFE_LEVEL, OWN_USUAL_LEVEL
 from gaia_grpc.state.base.context import Context
@@ -49,11 +50,15 @@ from gaia_grpc.state.detector.text import describe
 from gaia_grpc.state.models import any_1
 from gaia_grpc.state.windows.level import Level
 from gaia_grpc.state.windows.student_window import StudentWindow
-from gaia_grpc.state.windows.timelines import Key, Timeline, Timelines
+from gaia_grpc.state.windows.timelines import LIVE, Key, Timeline, Timelines
 
 TIMER: Final = "alert_struggle"
 ESTIMATE_US: Final = 40
 DESCRIPTION_US: Final = 150
+FLOOR_CHECK_US: Final = 150
+MAX_CHECKS_TOGETHER: Final = 50
+"""So many checks share one log entry. More would delay the alerts of other students."""
+CHECK_SLOT_MS: Final = 250
 SEPARATOR: Final = "\n"
 """Separates student and app in the key of a timer; no id can hold it."""
 
@@ -279,6 +284,7 @@ class ModelSeverities:
         place = (timeline_id, student_id, app_name)
         state, floor, _ = self._severities[place]
         if floor.severity:
+            self._context.work.spent_us += FLOOR_CHECK_US
             severity = self.rule.judge(window, now_ms).severity if self.rule.is_on else IDLE
             self._keep(place, state, floor.after(severity, now_ms), now_ms)
             if state.idle and not self.weighs(timeline_id, app_name):
@@ -308,13 +314,23 @@ class ModelSeverities:
 
     def _keep(self, place: Place, state: SeverityState, floor: Floor, now_ms: int) -> None:
         """Stores a severity until its next evaluation, or drops one that holds no information."""
-        due_ms = next_tick(now_ms + 1) if floor.severity else next_check_ms(state, now_ms)
+        due_ms = (
+            self._floor_due_ms(place, now_ms) if floor.severity else next_check_ms(state, now_ms)
+        )
         if due_ms is None:
             self._drop(place)
             return
         self._frozen.changing(place)
         self._severities[place] = Standing(state, floor, due_ms)
         self._set_due(place, due_ms)
+
+    def _floor_due_ms(self, place: Place, now_ms: int) -> int:
+        """Returns the time of a floor's next check. Among many, each student has an own slot."""
+        timeline_id, student_id, _ = place
+        offset_ms = 0
+        if timeline_id == LIVE and len(self._severities) > MAX_CHECKS_TOGETHER:
+            offset_ms = crc32(student_id.encode()) % (TICK_MS // CHECK_SLOT_MS) * CHECK_SLOT_MS
+        return next_tick(now_ms + 1 - offset_ms) + offset_ms
 
     def _drop(self, place: Place) -> None:
         if place in self._severities:

@@ -1,6 +1,7 @@
 """Who is listed: right and wrong answers decide it together."""
 
 import random
+from collections import Counter
 
 import pytest
 from gaia.alert.v1 import alert_pb2
@@ -63,6 +64,26 @@ def pushes(lesson):
 def no_need(lesson):
     for alert in standing(lesson):
         lesson.do(resolve_alert={"alert_id": alert.alert_id, "teacher_id": "t"})
+
+
+def test_many_failing_students_are_checked_in_turn_and_each_every_5_s(monkeypatch):
+    lesson, checks = known_app(), []
+    students = [f"student-{number}" for number in range(6 * model.MAX_CHECKS_TOGETHER)]
+    for student in students:
+        lesson.publish([("error", 1, lesson.now_ms - at) for at in range(5)], student=student)
+    wait(lesson, 5)
+    judge = model.FailingRule.judge
+
+    def noted(rule, window, now_ms, **options):
+        checks.append((id(window), now_ms))
+        return judge(rule, window, now_ms, **options)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(model.FailingRule, "judge", noted)
+        for _ in range(10_000 // model.CHECK_SLOT_MS):
+            lesson.advance(model.CHECK_SLOT_MS)
+    assert list(Counter(window for window, _ in checks).values()) == [2] * len(students)
+    assert max(Counter(now_ms for _, now_ms in checks).values()) <= model.MAX_CHECKS_TOGETHER
 
 
 # --- patterns among right answers
