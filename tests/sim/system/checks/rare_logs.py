@@ -278,7 +278,14 @@ def late_metrics():
     return log
 
 
+def invitations():
+    log = School().secure()
+    for number in range(1, 5):
+        log.do(invite_peer={"secret_sha256": bytes([number]) * 32, "lifetime_ms": number * HOUR})
+    return log
+
+
 RARE_LOGS = (
     *(attempts, evictions, flows, limits, calls, schedules),
-    *(clocks, rosters, homework, lessons, listing, late_metrics),
+    *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),
 )
