@@ -35,6 +35,13 @@ COUNT_AFTER_S = (0.1, 1.0)
 _FULL = 2
 
 
+def count_young() -> int:
+    """Returns the number of objects that have not survived two collections."""
+    # No bytecode may run while a list exists. Another thread could then run too, and the list would
+    # keep that thread's objects alive and finalize them here: a cursor of SQLite, for example.
+    return sum(map(len, map(gc.get_objects, range(_FULL))))
+
+
 def time_to_next_count_s(young: int, growth: int, passed_s: float) -> float:
     """Returns the CPU time after which the young objects should be over `MAX_YOUNG`.
 
@@ -74,7 +81,7 @@ class ShortCollections:
             await asyncio.sleep(WAKE_EVERY_S)
             if (now_s := time.thread_time()) < due_s:
                 continue
-            young = sum(len(gc.get_objects(generation)) for generation in range(_FULL))
+            young = count_young()
             growth, passed_s = young - before, now_s - counted_s
             if young > MAX_YOUNG:
                 await asyncio.sleep(WAKE_EVERY_S / 4)  # so that no call waits for both visits

@@ -99,20 +99,20 @@ def _write_lost(connection: sqlite3.Connection, lost: EntryId | None) -> None:
 
 def write_entries(connection: sqlite3.Connection, entries: Sequence[Entry], number: int) -> None:
     """Inserts entries inside the caller's transaction; their indexes must be free."""
-    connection.executemany(
-        _INSERT,
-        [
-            (
-                entry.index,
-                entry.term,
-                int(entry.kind),
-                number,
-                entry.data,
-                entry_crc(entry.index, entry.term, number, entry.kind, entry.data),
-            )
-            for entry in entries
-        ],
-    )
+    rows = [
+        (
+            entry.index,
+            entry.term,
+            int(entry.kind),
+            number,
+            entry.data,
+            entry_crc(entry.index, entry.term, number, entry.kind, entry.data),
+        )
+        for entry in entries
+    ]
+    # An open cursor resets the cached statement when it is freed, even during a later write.
+    with closing(connection.cursor()) as cursor:
+        cursor.executemany(_INSERT, rows)
 
 
 def write_base(connection: sqlite3.Connection, base: EntryId) -> None:

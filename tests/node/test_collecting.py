@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import sys
+import threading
+import weakref
 from collections import deque
 from collections.abc import Iterator
 
@@ -97,6 +100,30 @@ async def test_a_table_that_drops_as_much_as_it_adds_leaves_few_young_objects(
         assert await most_young() < 1.5 * MAX_YOUNG
     finally:
         counting.cancel()
+
+
+def test_a_count_keeps_no_object_of_another_thread_alive():
+    """The log's thread relies on its cursors being freed there, and at once."""
+
+    def drop_objects():
+        for _ in range(300):
+            each = Clock()
+            reference = weakref.ref(each)
+            is_done.wait(1e-5)
+            del each
+            kept.append(reference() is not None)
+        is_done.set()
+
+    kept, is_done, usual_s = [], threading.Event(), sys.getswitchinterval()
+    sys.setswitchinterval(1e-5)
+    try:
+        (thread := threading.Thread(target=drop_objects)).start()
+        while not is_done.is_set():
+            collecting.count_young()
+        thread.join()
+    finally:
+        sys.setswitchinterval(usual_s)
+    assert kept == [False] * 300
 
 
 @pytest.mark.parametrize(

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import shutil
+import sqlite3
 import tempfile
 import threading
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -32,6 +34,24 @@ def entry(index: int, term: int = 1, data: bytes = b"command") -> Entry:
 
 def batch(*entries: Entry, state: HardState | None = None) -> WriteBatch:
     return WriteBatch(1, state, entries)
+
+
+def test_a_write_leaves_no_cursor_open():
+    """A profiler may keep it. Freed during a later write, it would cause SQLITE_MISUSE."""
+
+    class Keeping(sqlite3.Connection):
+        def cursor(self):
+            cursors.append(super().cursor())
+            return cursors[-1]
+
+    cursors = []
+    with closing(sqlite3.connect(":memory:", factory=Keeping)) as connection:
+        connection.execute("CREATE TABLE entries(log_index, term, kind, number, data, crc)")
+        cursors.clear()
+        sqlite_log.write_entries(connection, [entry(1)], 1)
+        [cursor] = cursors
+        with pytest.raises(sqlite3.ProgrammingError, match="closed cursor"):
+            cursor.fetchone()
 
 
 def test_all_kinds_of_values_come_back(directory: Path) -> None:
