@@ -79,6 +79,11 @@ class SnapshotWriter(Protocol):
         """Adds content; raises `StorageFullError` (then call `abort`) or `StorageFailedError`."""
         ...
 
+    @property
+    def sha256(self) -> bytes:
+        """Digest of the content so far. It does not block."""
+        ...
+
     def commit(self) -> SnapshotInfo:
         """Syncs the file, renames it to its final name, syncs the directory."""
         ...

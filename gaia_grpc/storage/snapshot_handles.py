@@ -103,6 +103,10 @@ class Writer:
                 self._file.sync()
                 self._unsynced_bytes = 0
 
+    @property
+    def sha256(self) -> bytes:
+        return self._blocks.sha256
+
     def commit(self) -> SnapshotInfo:
         with self._lock, self._guard.during("completing a snapshot"):
             invariant(self._open, "the snapshot is ended")

@@ -295,7 +295,7 @@ class Snapshots:
             slice_ns = self._pacing.slice_s(paused_s) * 1e9
             started_ns = time.perf_counter_ns()
             while more and time.perf_counter_ns() - started_ns < slice_ns:
-                chunk = encoder.take(_RECORDS)
+                chunk = encoder.take_records(_RECORDS)
                 more = chunk != b""
                 chunks.append(chunk)
                 size_bytes += len(chunk)
@@ -308,3 +308,5 @@ class Snapshots:
             pause_began_s = time.monotonic()
             await asyncio.sleep(self._pacing.pause_s)
             paused_s = time.monotonic() - pause_began_s
+        # The writer has hashed the records in its thread, so the loop need not.
+        await self._disk.run(partial(writer.write, encoder.trailer(writer.sha256)))

@@ -13,7 +13,7 @@ from gaia.command.v1 import snapshot_pb2
 from google.protobuf.message import Message
 
 from gaia_grpc.common.wire import varint
-from gaia_grpc.errors import InvariantError
+from gaia_grpc.errors import InvariantError, invariant
 from gaia_grpc.state.base.snapshot import Part
 
 # A peer with an older version may get the file. New sections, fields or formats may only be written
@@ -41,7 +41,11 @@ def frame(tag: bytes, message: bytes) -> bytes:
 
 
 class SnapshotEncoder:
-    """A snapshot that is being taken. `index` and `state_hash` are those of its last entry."""
+    """A snapshot that is being taken. `index` and `state_hash` are those of its last entry.
+
+    `take` returns all of it. A caller that hashes the bytes anyway uses `take_records` and
+    `trailer` instead, so that they are hashed only once.
+    """
 
     def __init__(self, header: snapshot_pb2.SnapshotHeader, parts: Sequence[Part]) -> None:
         self.index: int = header.index
@@ -50,6 +54,8 @@ class SnapshotEncoder:
         self._digest = hashlib.sha256()
         self._closed = False
         self._complete = False
+        self._has_trailer = False
+        self._record_count = 0
         # All parts are frozen here, in the same turn of the event loop as the header.
         sections = [(varint(tag_of(part.name)), part.freeze()) for part in parts]
         self._frames = self._walk(header, sections)
@@ -65,6 +71,14 @@ class SnapshotEncoder:
         Raises `InvariantError` if the snapshot was given up: the bytes taken so far are no
         snapshot.
         """
+        records = self.take_records(max_records)
+        self._digest.update(records)
+        if self._complete and not self._has_trailer:
+            return records + self.trailer(self._digest.digest())
+        return records
+
+    def take_records(self, max_records: int) -> bytes:
+        """Like `take`, but ends before the trailer."""
         if self._complete:
             return b""
         if self._closed:
@@ -77,7 +91,15 @@ class SnapshotEncoder:
                 self.close()
                 break
             taken.append(record)
+        self._record_count += len(taken)
         return b"".join(taken)
+
+    def trailer(self, digest: bytes) -> bytes:
+        """Returns the last record, given the SHA-256 of all bytes before it."""
+        invariant(self._complete, "the snapshot has further records")
+        self._has_trailer = True
+        trailer = snapshot_pb2.SnapshotTrailer(record_count=self._record_count, digest=digest)
+        return _message_frame(TRAILER, trailer)
 
     def encode_rest(self) -> None:
         """Encodes all that is left now, and lets the parts go; `take` goes on as before."""
@@ -100,18 +122,10 @@ class SnapshotEncoder:
         header: snapshot_pb2.SnapshotHeader,
         sections: Sequence[tuple[bytes, Iterator[bytes]]],
     ) -> Iterator[bytes]:
-        count = 1
-        yield self._hashed(_message_frame(HEADER, header))
+        yield _message_frame(HEADER, header)
         for tag, records in sections:
             for record in records:
-                count += 1
-                yield self._hashed(frame(tag, record))
-        trailer = snapshot_pb2.SnapshotTrailer(record_count=count, digest=self._digest.digest())
-        yield _message_frame(TRAILER, trailer)
-
-    def _hashed(self, record: bytes) -> bytes:
-        self._digest.update(record)
-        return record
+                yield frame(tag, record)
 
 
 def _message_frame(name: str, message: Message) -> bytes:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import random
 import subprocess
@@ -205,6 +206,15 @@ def test_a_slice_holds_as_many_records_as_are_asked_for() -> None:
         sizes.append(len(records(piece)))
     assert set(sizes[:-1]) == {5}
     assert sum(sizes) == len(records(whole(machine)))
+
+
+def test_a_caller_may_hash_the_records_for_the_trailer() -> None:
+    machine = machine_of(busy_log(3, 60).entries)
+    encoder = machine.begin_snapshot()
+    with pytest.raises(InvariantError):
+        encoder.trailer(bytes(32))
+    content = b"".join(iter(lambda: encoder.take_records(5), b""))
+    assert content + encoder.trailer(hashlib.sha256(content).digest()) == whole(machine)
 
 
 def test_what_was_given_up_leaves_no_trace() -> None:
