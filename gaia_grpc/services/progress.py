@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import asyncio
 
-from gaia_grpc.node.api import ReplicatedLog
+from gaia_grpc.node.api import NodeStatus, ReplicatedLog
 
 DEFAULT_INTERVAL_MS = 5_000
 RECHECK_S = 0.5
@@ -29,10 +29,19 @@ class Progress:
 
         A peer without a quorum can't know that.
         """
-        if not has_news and (self._now_s() < self._due_s or not self._log.status().writable):
-            return False
+        return self.status_if_due(has_news=has_news) is not None
+
+    def status_if_due(self, *, has_news: bool) -> NodeStatus | None:
+        """Like `is_due`, for a stream that reports the status, which is expensive to build."""
+        status = None
+        if not has_news:
+            if self._now_s() < self._due_s:
+                return None
+            status = self._log.status()
+            if not status.writable:
+                return None
         self._due_s = self._now_s() + self._interval_s
-        return not has_news
+        return status
 
     async def wait(self, pause_s: float = 0.0) -> None:
         """Waits for a change since the last read began, or until progress is due."""

@@ -118,15 +118,14 @@ class _Watch:
             if answer.more:
                 await asyncio.sleep(0)
                 continue
-            if progress.is_due(has_news=bool(messages)):
-                status = self._log.status()
-                # This peer may be behind the one that served the watch before.
-                if place.index <= status.applied_index:
-                    yield nothing_new(
-                        applied_index=status.applied_index,
-                        through_index=place.index,
-                        cluster_id=status.cluster_id,
-                    )
+            status = progress.status_if_due(has_news=bool(messages))
+            # This peer may be behind the one that served the watch before.
+            if status is not None and place.index <= status.applied_index:
+                yield nothing_new(
+                    applied_index=status.applied_index,
+                    through_index=place.index,
+                    cluster_id=status.cluster_id,
+                )
             pause_s = LEAST_PAUSE_S if messages else min(pause_s * 2, MOST_PAUSE_S)
             await progress.wait(pause_s if self._topic in SHARED_TOPICS else 0.0)
 
