@@ -20,6 +20,7 @@ from gaia_grpc.errors import (
     UnavailableError,
     WrongCellError,
 )
+from gaia_grpc.node.loop.large_commands import PIECE_BYTES
 from gaia_grpc.state.machine import MERGED_RESULTS_BYTES
 from tests.support.patience import PATIENCE_S
 from tests.support.secure_peer import serve_school
@@ -147,6 +148,13 @@ async def test_calls_with_keys_and_own_ids_are_merged(served: ServedPeer, client
     assert (first.existing, same.existing, own.existing) == (False, True, False)
     assert first.task.task_id == same.task.task_id != own.task.task_id
     assert isinstance(reused, AlreadyExistsError)
+
+
+async def test_small_calls_never_become_a_large_command(served, client):
+    """It would wait behind large writes, or be refused with them."""
+    await asyncio.gather(*(client.tasks.enqueue("grade", bytes(10_000)) for _ in range(18)))
+    assert sizes(served) == [9, 9]
+    assert all(each.ByteSize() < PIECE_BYTES for each in merged_of(served))
 
 
 async def test_calls_of_two_tokens_are_not_merged() -> None:
