@@ -130,14 +130,17 @@ async def test_a_large_command_stays_whole_while_a_member_knows_no_pieces(tmp_pa
         await cluster.agree()
 
 
+@pytest.mark.parametrize(("piece_s", "longest_s"), [(0.01, 4), (0.06, 5)])
 @in_virtual_time
-async def test_under_overload_the_accepted_commands_end_in_time_and_others_are_refused():
-    """The log takes 100 pieces a second, and twice as many are offered."""
+async def test_under_overload_the_accepted_commands_end_in_time_and_others_are_refused(
+    piece_s, longest_s
+):
+    """Twice as many pieces are offered as the log takes. A client's attempt lasts 5 s."""
     loop, free_s, waits_s = asyncio.get_running_loop(), 0.0, []
 
     def propose(entry):
         nonlocal free_s
-        free_s, proposal = max(free_s, loop.time()) + 0.01, Proposal(entry, loop.create_future())
+        free_s, proposal = max(free_s, loop.time()) + piece_s, Proposal(entry, loop.create_future())
         loop.call_at(free_s, proposal.future.set_result, SimpleNamespace(term=1))
         return proposal
 
@@ -149,11 +152,11 @@ async def test_under_overload_the_accepted_commands_end_in_time_and_others_are_r
     commands, calls = LargeCommands(propose), []
     for _ in range(1_000):
         calls.append(asyncio.create_task(call()))
-        await asyncio.sleep(0.02)
+        await asyncio.sleep(2 * piece_s)
     ends = await asyncio.gather(*calls, return_exceptions=True)
     refused = sum(isinstance(each, OverloadedError) for each in ends)
     assert (len(waits_s) > 490, refused) == (True, 1_000 - len(waits_s))
-    assert max(waits_s) < 4
+    assert max(waits_s) < longest_s
 
 
 async def test_the_backlog_has_a_share_of_the_peers_memory(monkeypatch):

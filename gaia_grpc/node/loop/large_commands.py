@@ -52,8 +52,8 @@ class LargeCommands:
         self._propose = propose
         self._room = asyncio.Semaphore(MAX_PIECES_UNDER_WAY)
         self._turns = asyncio.Semaphore(MAX_COMMANDS_UNDER_WAY)
-        self._waiting: dict[int, float] = {}
-        """Since when each command waits for its turn, oldest first."""
+        self._began_s: dict[int, float] = {}
+        """When each unfinished command arrived, oldest first."""
         self._last_number = 0
         self._sending: dict[int, asyncio.Task[None]] = {}
 
@@ -63,8 +63,7 @@ class LargeCommands:
         Raises `OverloadedError`.
         """
         loop = asyncio.get_running_loop()
-        waited_s = loop.time() - next(iter(self._waiting.values()), loop.time())
-        if waited_s > MAX_BACKLOG_S or self.size_bytes > self._max_size_bytes:
+        if self._is_behind(loop.time()) or self.size_bytes > self._max_size_bytes:
             raise OverloadedError(
                 f"{len(self._sending)} large writes are waiting",
                 retry_after_ms=BACKLOG_RETRY_AFTER_MS,
@@ -73,20 +72,29 @@ class LargeCommands:
         self._last_number += 1
         number = self._last_number
         self.size_bytes += len(command)
-        self._waiting[number] = loop.time()
+        self._began_s[number] = loop.time()
         name = f"large-command-{number}"
         task = self._sending[number] = loop.create_task(self._in_turn(number, proposal), name=name)
         task.add_done_callback(lambda _: self._ended(number, proposal))
         return proposal
 
+    def _is_behind(self, now_s: float) -> bool:
+        """Whether a new command would wait for a turn, and the present ones are slow.
+
+        The time of a turn counts too. If a command outlasts its caller's attempt, the retry puts
+        all its bytes into the log again.
+        """
+        if len(self._began_s) < MAX_COMMANDS_UNDER_WAY:
+            return False
+        return now_s - next(iter(self._began_s.values())) > MAX_BACKLOG_S
+
     async def _in_turn(self, number: int, proposal: Proposal) -> None:
         async with self._turns:
-            del self._waiting[number]
             await self._send(number, proposal)
 
     def _ended(self, number: int, proposal: Proposal) -> None:
         task = self._sending.pop(number)
-        self._waiting.pop(number, None)
+        del self._began_s[number]
         self.size_bytes -= len(proposal.command)
         if task.cancelled():
             proposal.future.cancel()
