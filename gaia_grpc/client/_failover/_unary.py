@@ -26,7 +26,12 @@ from gaia_grpc.client._failover._operation import Caller, Operation
 from gaia_grpc.client._failover._series import OWN_ID
 from gaia_grpc.client._failover._stream import CallStream
 from gaia_grpc.client._failover._supervisor import Supervisor
-from gaia_grpc.client._failover._window import MIN_CALL_BYTES, MIN_WAIT_BYTES
+from gaia_grpc.client._failover._window import (
+    LARGE_CALL_BYTES,
+    LARGE_CALL_WEIGHT,
+    MIN_CALL_BYTES,
+    MIN_WAIT_BYTES,
+)
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Attempts, Next
 from gaia_grpc.client.rpc_errors import leader_hint
@@ -77,9 +82,11 @@ class UnaryCall(Operation):
         left_s = MIN_ATTEMPT_S if timeout_s < MIN_ATTEMPT_S else timeout_s
         self.deadline_s = self.supervisor.loop.time() + left_s
         windows = self.supervisor.windows
-        key = self._key = hash((self.caller.metadata, type(self._request), self._waits))
+        is_large = self._size_bytes > LARGE_CALL_BYTES and not self._waits
+        key = self._key = hash((self.caller.metadata, type(self._request), self._waits, is_large))
         least = MIN_WAIT_BYTES if self._waits else MIN_CALL_BYTES
-        size = self._room_bytes = least if self._size_bytes < least else self._size_bytes
+        size = self._size_bytes * LARGE_CALL_WEIGHT if is_large else self._size_bytes
+        size = self._room_bytes = least if size < least else size
         self._window: Hashable | None = key if windows.try_acquire(key, size) else None
         try:
             if self._window is None:

@@ -11,6 +11,10 @@ MIN_CALL_BYTES = 64 << 10
 """A call counts at least so much, so a window holds 512. A peer reads 1,000 from a stream."""
 MIN_WAIT_BYTES = 1 << 10
 """The same for a call that waits on purpose, and so keeps its room for long."""
+LARGE_CALL_BYTES = 128 << 10
+LARGE_CALL_WEIGHT = 8
+"""A larger call counts so many times, so a window holds 4 MiB. The leader stores only 1 MiB of
+such calls at a time. It refuses a long backlog, and retries would pass by chance, not in turn."""
 
 
 class Windows:

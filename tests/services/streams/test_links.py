@@ -122,7 +122,7 @@ async def test_a_watch_that_nobody_reads_ends_and_resumes_without_a_gap(monkeypa
             assert watch.reconnects
 
 
-@pytest.mark.parametrize(("size", "fitting"), [(0, 4), (2 * _window.MIN_CALL_BYTES, 2)])
+@pytest.mark.parametrize(("size", "fitting"), [(0, 4), (3 * _window.MIN_CALL_BYTES // 2, 3)])
 @pytest.mark.ordered_tasks
 async def test_calls_beyond_the_window_wait_and_are_never_sent_late(monkeypatch, size, fitting):
     monkeypatch.setattr(_window, "WINDOW_BYTES", 4 * _window.MIN_CALL_BYTES)
@@ -139,6 +139,22 @@ async def test_calls_beyond_the_window_wait_and_are_never_sent_late(monkeypatch,
         await asyncio.gather(*calls)
         assert [each.task_type async for each in client.tasks.list()] == ["a"] * 8
         assert not any(vars(client.connection._supervisor.windows).values())
+
+
+@pytest.mark.ordered_tasks
+async def test_large_calls_take_turns_and_small_ones_pass_them():
+    async with serve_peer() as peer, streaming(peer) as client:
+        peer.node.answers.clear()
+        calls = [asyncio.create_task(client.tasks.enqueue("a", bytes(1 << 20))) for _ in range(6)]
+        calls.append(asyncio.create_task(client.tasks.enqueue("small")))
+        await eventually(lambda: peer.port.calls.running >= 5)
+        with pytest.raises(UnavailableError, match="too many earlier calls"):
+            await client.tasks.enqueue("late", bytes(200_000), timeout=0.05)
+        assert peer.port.calls.running == 5
+        peer.node.answers.set()
+        await asyncio.gather(*calls)
+        types = [each.task_type async for each in client.tasks.list()]
+        assert (sorted(types[:5]), types[5:]) == (["a"] * 4 + ["small"], ["a"] * 2)
 
 
 async def test_retries_after_an_unknown_outcome_stay_on_a_stream():
