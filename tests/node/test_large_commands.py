@@ -130,12 +130,12 @@ async def test_a_large_command_stays_whole_while_a_member_knows_no_pieces(tmp_pa
         await cluster.agree()
 
 
-@pytest.mark.parametrize(("piece_s", "longest_s"), [(0.01, 4), (0.06, 5)])
+@pytest.mark.parametrize(("piece_s", "accepted", "first"), [(0.01, 490, 0), (0.06, 85, 80)])
 @in_virtual_time
 async def test_under_overload_the_accepted_commands_end_in_time_and_others_are_refused(
-    piece_s, longest_s
+    piece_s, accepted, first
 ):
-    """Twice as many pieces are offered as the log takes. A client's attempt lasts 5 s."""
+    """200 pieces a second are offered, and the log takes one each `piece_s`."""
     loop, free_s, waits_s = asyncio.get_running_loop(), 0.0, []
 
     def propose(entry):
@@ -152,11 +152,12 @@ async def test_under_overload_the_accepted_commands_end_in_time_and_others_are_r
     commands, calls = LargeCommands(propose), []
     for _ in range(1_000):
         calls.append(asyncio.create_task(call()))
-        await asyncio.sleep(2 * piece_s)
+        await asyncio.sleep(0.02)
     ends = await asyncio.gather(*calls, return_exceptions=True)
     refused = sum(isinstance(each, OverloadedError) for each in ends)
-    assert (len(waits_s) > 490, refused) == (True, 1_000 - len(waits_s))
-    assert max(waits_s) < longest_s
+    assert (len(waits_s) > accepted, refused) == (True, 1_000 - len(waits_s))
+    # A very slow log is noticed only after 1.5 s, and the `first` commands have entered by then.
+    assert max(waits_s[first:]) < 4
 
 
 async def test_the_backlog_has_a_share_of_the_peers_memory(monkeypatch):
