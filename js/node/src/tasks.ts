@@ -128,9 +128,13 @@ async function waitForResult(cluster: Cluster, id: string, signal: AbortSignal |
 
 async function* readOutput(cluster: Cluster, id: string, signal: AbortSignal | undefined) {
   let decoder = new TextDecoder();
-  for await (const { data, restarted, last } of watch(cluster, id, signal)) {
-    if (restarted) decoder = new TextDecoder();
-    const text = decoder.decode(data, { stream: !last });
+  let hasText = false;
+  for await (const message of watch(cluster, id, signal)) {
+    if (message.restarted) decoder = new TextDecoder();
+    const text = decoder.decode(message.data, { stream: !message.last });
+    // A grant that never reached its worker also counts as an attempt, and has nothing to discard.
+    const restarted: boolean = message.restarted && hasText;
+    hasText = text !== "" || (hasText && !restarted);
     if (text || restarted) yield { text, restarted };
   }
 }

@@ -60,6 +60,27 @@ describe("a caller", { concurrency: true }, () => {
     assert.equal(shown, "attempt 2");
   });
 
+  it("is not told of a new attempt while there is no text to discard", async (test) => {
+    const watchOutput = async function* () {
+      yield { claimToken: 1n };
+      yield { claimToken: 2n, restarted: true };
+      yield { claimToken: 2n, data: Buffer.from("two") };
+      yield { claimToken: 3n, restarted: true };
+      yield { claimToken: 4n, restarted: true };
+      yield { claimToken: 4n, last: true, task: { state: TaskState.COMPLETED } };
+    };
+    const routes = (router: ConnectRouter) => router.service(TaskService, { watchOutput });
+    const client = connect({
+      cluster: await listen(test, http2.createServer(connectNodeAdapter({ routes }))),
+    });
+    const pieces = [];
+    for await (const piece of client.task("t-1").output()) pieces.push(piece);
+    assert.deepEqual(pieces, [
+      { text: "two", restarted: false },
+      { text: "", restarted: true },
+    ]);
+  });
+
   it("asks for fewer progress messages while it waits for many tasks", async (test) => {
     const intervals: number[] = [];
     const watchOutput = async function* ({ intervalMs }: WatchOutputRequest) {
