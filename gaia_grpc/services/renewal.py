@@ -140,6 +140,8 @@ class Renewals:
             task_id=task.task_id,
             claim_token=task.claim_token,
             session_id=task.claimed_by,
+            # The worker may have reported since the read. Lower feature levels need the value.
+            keep_progress=True,
             progress_micro=round(task.progress * MICRO),
         )
         command = command_pb2.Command(extend_claim=body)

@@ -101,6 +101,23 @@ async def test_only_named_claims_of_the_session_are_extended_and_only_when_due(s
         assert len(extensions) == 1 + 2 * len(running)
 
 
+async def test_a_heartbeat_keeps_the_progress_that_is_reported_while_it_renews(serve, monkeypatch):
+    async with serve({"task.claim_timeout": "40s"}) as peer:
+        session, propose = await peer.register(), peer.node._propose
+        [task] = await hold(peer, session)
+        claim = {"task_id": task.task_id, "claim_token": task.claim_token}
+
+        async def report_first(command, timeout_s):
+            if command_pb2.Command.FromString(command).HasField("extend_claim"):
+                monkeypatch.undo()
+                await call(peer, "ExtendClaim", session_id=task.claimed_by, progress=0.75, **claim)
+            return await propose(command, timeout_s)
+
+        monkeypatch.setattr(peer.node, "_propose", report_first)
+        await beat(peer, session, claim_tokens=[task.claim_token])
+        assert (await now(peer, task)).progress == 0.75
+
+
 async def ended(peer, session, tasks, **fields):
     tokens = [task.claim_token for task in tasks]
     request = {"session_id": session.session_id, "claim_tokens": tokens, **fields}
