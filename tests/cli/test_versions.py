@@ -59,6 +59,17 @@ def test_the_doctor_tells_the_two_releases_apart_that_say_the_same(answering):
     assert "n1 0.1.0, n2 0.2.0, n3 0.3.0" in finding.text
 
 
+def test_a_version_with_a_two_digit_part_is_shown_whole_beside_an_older_one(monkeypatch, capsys):
+    members = {"n1": ("0.9.0.dev0", 29), "n2": ("0.10.0", 30), "n3": ("0.10.0.dev0", 30)}
+    monkeypatch.setattr(peers, "_leader_status", lambda cluster: status("n1", members))
+    assert main(["peers"]) == 0
+    rows = capsys.readouterr().out.splitlines()[1:]
+    assert [row.split()[-1] for row in rows] == ["0.9.0.dev0", "0.10.0", "0.10.0.dev0"]
+    finding = versions(*(status(each, members) for each in members))
+    assert not finding.well
+    assert "n1 0.9.0.dev0, n2 0.10.0, n3 0.10.0.dev0" in finding.text
+
+
 def test_the_level_of_the_cluster_is_enough_to_know_the_second_release():
     answer = status("n1", {"n1": ("0.1.0", 13)})
     answer.ClearField("peers")
