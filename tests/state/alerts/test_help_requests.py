@@ -12,7 +12,7 @@ from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored
 
 OPEN, RESOLVED = alert_pb2.ALERT_STATE_OPEN, alert_pb2.ALERT_STATE_RESOLVED
-ESCALATED = alert_pb2.ALERT_STATE_ESCALATED
+ACKNOWLEDGED, ESCALATED = alert_pb2.ALERT_STATE_ACKNOWLEDGED, alert_pb2.ALERT_STATE_ESCALATED
 MINUTE_MS = 60_000
 
 
@@ -213,3 +213,151 @@ def test_new_requests_end_a_mute_with_one_push(command, fields, level):
     assert waits(lesson) == ends_mute
     assert lesson.changes()[2:] == ["PUSHED"] * ends_mute
     check_restored(lesson.entries, 4)
+
+
+def test_a_visit_answers_the_earlier_request_in_one_app_and_not_the_later_in_another():
+    for earlier, later in (("math", "typing"), ("typing", "math")):
+        lesson = lesson_of(LATER_REQUESTS_LEVEL)
+        ask(lesson, app=later)
+        ask(lesson, app=earlier)
+        lesson.advance(10_000)
+        ask(lesson, app=later)
+        lesson.do(record_intervention=VISIT | {"answers_until_ms": lesson.now_ms - 5_000})
+        states = {alert.app_name: alert.state for alert in lesson.alerts()}
+        assert states == {earlier: RESOLVED, later: OPEN}
+
+
+def test_a_visit_about_an_ended_request_leaves_a_later_one_open():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson)
+    lesson.do(resolve_alert=BY_KIM)
+    lesson.advance(10_000)
+    ask(lesson)
+    lesson.do(record_intervention=VISIT | BY_KIM | {"answers_until_ms": lesson.now_ms - 5_000})
+    assert [(each.state, each.interventions) for each in lesson.alerts()] == [
+        (OPEN, 0),
+        (RESOLVED, 1),
+    ]
+
+
+def test_a_visit_acknowledges_the_alert_of_a_pattern_beside_a_later_request():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson.errors(2, 1, 0, classroom_id="5b")
+    lesson.advance(10_000)
+    ask(lesson)
+    lesson.do(record_intervention=VISIT | BY_KIM | {"answers_until_ms": lesson.now_ms - 5_000})
+    assert requests(lesson) == [("asked_for_help", OPEN), ("repeated_errors", ACKNOWLEDGED)]
+
+
+def test_a_visit_that_names_a_later_request_leaves_it_as_it_is():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson)
+    lesson.do(record_intervention=VISIT | BY_KIM | {"answers_until_ms": lesson.now_ms - 1})
+    assert lesson.changes() == ["OPENED"]
+
+
+@pytest.mark.parametrize(("command", "fields"), [*ENDS[1:], MUTES[1]])
+def test_the_time_of_an_action_spares_no_alert_of_a_pattern(command, fields):
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson.errors(2, 1, 0, classroom_id="5b")
+    lesson.do(**{command: fields | {"answers_until_ms": lesson.now_ms - MINUTE_MS}})
+    assert not waits(lesson)
+
+
+def test_the_time_of_an_action_does_not_shorten_the_cooldown_of_a_pattern():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson.errors(2, 1, 0, classroom_id="5b")
+    lesson.do(resolve_alert=BY_KIM | {"answers_until_ms": lesson.now_ms - 10 * MINUTE_MS})
+    lesson.errors(0, classroom_id="5b")
+    assert requests(lesson) == [("repeated_errors", RESOLVED)]
+
+
+@pytest.mark.parametrize(("command", "fields"), ENDS)
+def test_an_action_with_a_time_ahead_of_the_clock_answers_no_future_request(command, fields):
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson)
+    lesson.do(**{command: fields | {"answers_until_ms": lesson.now_ms + MINUTE_MS}})
+    lesson.advance(1_000)
+    ask(lesson)
+    assert waits(lesson)
+
+
+@pytest.mark.parametrize(("command", "fields"), ENDS)
+@pytest.mark.parametrize(
+    ("level", "has_time"), [(LATER_REQUESTS_LEVEL, False), (LATER_REQUESTS_LEVEL - 1, True)]
+)
+def test_without_a_time_that_counts_an_action_answers_requests_on_their_way(
+    level, has_time, command, fields
+):
+    lesson = lesson_of(level)
+    ask(lesson)
+    lesson.advance(MINUTE_MS)
+    lesson.do(**{command: fields | {"answers_until_ms": (lesson.now_ms - 10_000) * has_time}})
+    ask(lesson, ago_ms=1_000)
+    assert requests(lesson) == [("asked_for_help", RESOLVED)]
+
+
+def test_a_visit_in_a_replay_leaves_its_later_request_and_the_live_one():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson, timeline_id="replay")
+    ask(lesson, ago_ms=9_000)
+    visit = VISIT | BY_KIM | {"timeline_id": "replay"}
+    lesson.do(record_intervention=visit | {"answers_until_ms": lesson.now_ms - 1})
+    assert lesson.changes(timeline_id="replay") == lesson.changes() == ["OPENED"]
+    lesson.do(record_intervention=visit)
+    assert (lesson.alerts(timeline_id="replay")[0].state, waits(lesson)) == (RESOLVED, True)
+
+
+@pytest.mark.parametrize(("command", "fields"), MUTES)
+def test_a_copy_of_the_request_or_one_in_another_app_ends_no_mute(command, fields):
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson)
+    lesson.advance(1_000)
+    lesson.do(**{command: fields})
+    ask(lesson, ago_ms=1_000)
+    ask(lesson, app="typing")
+    assert lesson.alerts()[1].muted_until_ms == lesson.now_ms + 5 * MINUTE_MS
+
+
+@pytest.mark.parametrize(("command", "fields"), MUTES)
+def test_a_request_that_ends_a_mute_is_escalated_two_minutes_later(command, fields):
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson)
+    lesson.do(**{command: fields})
+    lesson.advance(3 * MINUTE_MS)
+    ask(lesson)
+    (alert,) = lesson.alerts()
+    assert (alert.acknowledged_by, alert.muted_until_ms) == ("", lesson.now_ms - 5_000)
+    lesson.advance(2 * MINUTE_MS - 5_001)
+    assert lesson.changes()[2:] == ["PUSHED"]
+    lesson.advance(5 * MINUTE_MS)
+    assert lesson.changes()[2:] == ["PUSHED", "ESCALATED"]
+
+
+def test_a_request_that_ends_a_snooze_leaves_an_escalated_alert_with_its_second_teacher():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson)
+    lesson.advance(3 * MINUTE_MS)
+    lesson.do(snooze_alert=MUTES[1][1])
+    ask(lesson)
+    lesson.advance(10 * MINUTE_MS)
+    assert lesson.changes() == ["OPENED", "ESCALATED", "SNOOZED", "PUSHED"]
+
+
+def test_a_request_after_a_mute_does_not_move_its_end():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    ask(lesson)
+    end_ms = lesson.do(acknowledge_alert=BY_KIM).alert.muted_until_ms
+    lesson.advance(end_ms - lesson.now_ms)
+    ask(lesson)
+    (alert,) = lesson.alerts()
+    assert (alert.state, alert.muted_until_ms) == (OPEN, end_ms)
+
+
+def test_a_mute_at_the_start_of_a_replay_ends_at_no_negative_time():
+    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson.publish([("help", 1, 1_000)], timeline_id="replay", sent_at_ms=1_000)
+    lesson.do(acknowledge_alert=BY_KIM)
+    lesson.publish([("help", 1, 2_000)], timeline_id="replay", sent_at_ms=2_000)
+    (alert,) = lesson.alerts(timeline_id="replay")
+    assert (alert.state, alert.muted_until_ms) == (OPEN, 0)

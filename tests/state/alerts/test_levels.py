@@ -1,9 +1,20 @@
-"""Below feature level 3 alerts never change, to the byte: their results are in the chain hash."""
+"""At a released feature level alerts never change, to the byte: results are in the chain hash."""
 
 from __future__ import annotations
 
+import random
+from hashlib import sha256
+
 import pytest
 
+from tests.state.alerts.answering import (
+    act,
+    answer,
+    events,
+    send_at_once,
+    standing,
+)
+from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.metrics.scenario import run
 
 PINNED = {
@@ -22,3 +33,59 @@ def test_a_log_of_the_first_level_hashes_as_it_did(seed: int) -> None:
     assert found[1].hex() == PINNED[seed]
     assert len(lesson.changes()) > 50
     assert not any(event.pushed for event in lesson.events(limit=1_000).events)
+
+
+class MeasuredLesson(Lesson):
+    """Adds up the work estimates, which decide where every peer ends a full entry."""
+
+    work_us = 0
+
+    def apply_raw(self, kind, data):
+        result = super().apply_raw(kind, data)
+        self.work_us += self.machine._context.work.spent_us
+        return result
+
+
+SPELLS = ("xxxxxo", "xxhho", "ooooox", "ooooo", "xxxhpbo?")
+ACTIONS = (
+    ("resolve_alert", {}),
+    ("resolve_alert", {}),
+    ("acknowledge_alert", {}),
+    ("snooze_alert", {"duration_ms": 20_000}),
+)
+
+
+def lesson_with_spells(seed, level):
+    """Two students have good and bad spells in two apps, and a teacher reacts to some alerts."""
+    draw, lesson = random.Random(seed), MeasuredLesson(level=level)
+    lesson.do(put_classroom={"classroom_id": ROOM, "teacher_ids": ["t", "u"]})
+    for _ in range(30):
+        place = {"student": draw.choice(["ana", "ana", "ben"]), "app": draw.choice("aaab")}
+        marks = draw.choices(draw.choice(SPELLS), k=draw.randint(3, 12))
+        if every_s := draw.choice([0, 0.1, 1, 4, 9]):
+            answer(lesson, marks, every_s, **place)
+        else:
+            send_at_once(lesson, marks, **place)
+        if (alerts := standing(lesson, **place)) and draw.random() < 0.4:
+            command, fields = draw.choice(ACTIONS)
+            act(lesson, command, draw.choice(alerts), **fields)
+        lesson.advance(draw.choice([0, 0, 0, 12_000, 130_000]))
+    lesson.advance(400_000)
+    return lesson
+
+
+PINNED_SPELLS = {
+    (28, 0): ("5ca0b556990c62a7", 58_792),
+    (29, 0): ("3d7cd25cbaabd41b", 159_451),
+    (29, 1): ("1f48bed76e671be4", 200_257),
+    (29, 2): ("8b1e7d6872646a0e", 107_228),
+}
+"""By level and seed: a digest of the events, and the work. Made by 0.9.0. Never change these."""
+
+
+@pytest.mark.parametrize(("level", "seed"), PINNED_SPELLS)
+def test_a_released_level_gives_the_events_and_work_estimates_of_its_release(level, seed):
+    lesson = lesson_with_spells(seed, level)
+    found = [each.SerializeToString(deterministic=True) for each in events(lesson)]
+    assert len(found) > 30
+    assert (sha256(b"".join(found)).hexdigest()[:16], lesson.work_us) == PINNED_SPELLS[level, seed]

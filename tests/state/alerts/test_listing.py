@@ -9,61 +9,25 @@ from gaia.alert.v1 import alert_pb2
 from gaia_grpc.state.alerts import model
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.testing import traces
+from tests.state.alerts.answering import (
+    CRITICAL,
+    HIGH,
+    KINDS,
+    LOW,
+    MEDIUM,
+    UNWEIGHED_LEVEL,
+    answer,
+    events,
+    known_app,
+    no_need,
+    pushes,
+    send_at_once,
+    severity,
+    standing,
+    wait,
+)
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored
-
-LOW, MEDIUM, HIGH, CRITICAL = 1, 2, 3, 4
-KINDS = {"x": "error", "o": "correct", "h": "hint"}
-RELEASED_LEVEL = 28
-
-
-def known_app(*settings, level=FEATURE_LEVEL):
-    """A lesson in an app that has sent a right answer."""
-    lesson = Lesson(*settings, level=level)
-    lesson.publish([("correct", 1, lesson.now_ms)], student="ben")
-    return lesson
-
-
-def wait(lesson, seconds):
-    for _ in range(0, seconds, 5):
-        lesson.advance(5_000)
-
-
-def answer(lesson, marks, every_s=1):
-    """Sends a batch for each mark: `x` is wrong, `o` right, and `h` a hint."""
-    for mark in marks:
-        lesson.advance(round(every_s * 1_000))
-        lesson.publish([(KINDS[mark], 1, lesson.now_ms)])
-
-
-def send_at_once(lesson, marks):
-    first_ms = lesson.now_ms - len(marks) * 1_000
-    lesson.publish([(KINDS[mark], 1, first_ms + at * 1_000) for at, mark in enumerate(marks)])
-
-
-def standing(lesson):
-    found = lesson.alerts(student_id="ana")
-    return [each for each in found if each.state != alert_pb2.ALERT_STATE_RESOLVED]
-
-
-def severity(lesson):
-    return max([each.severity for each in standing(lesson)], default=0)
-
-
-def events(lesson, **filters):
-    return lesson.events(limit=1_000, **filters).events
-
-
-def pushes(lesson):
-    escalated = alert_pb2.ALERT_CHANGE_ESCALATED
-    return [
-        each.alert.severity for each in events(lesson) if each.pushed and each.change != escalated
-    ]
-
-
-def no_need(lesson):
-    for alert in standing(lesson):
-        lesson.do(resolve_alert={"alert_id": alert.alert_id, "teacher_id": "t"})
 
 
 def test_many_failing_students_are_checked_in_turn_and_each_every_5_s(monkeypatch):
@@ -387,20 +351,20 @@ def _random_lesson(lesson, seed, kinds):
 @pytest.mark.parametrize("seed", range(3))
 def test_an_app_without_right_answers_gets_the_alerts_of_the_last_release(seed):
     kinds = ["error", "error", "hint", "backspace"]
-    released = _random_lesson(Lesson(level=RELEASED_LEVEL), seed, kinds)
+    released = _random_lesson(Lesson(level=UNWEIGHED_LEVEL), seed, kinds)
     assert _random_lesson(Lesson(), seed, kinds) == released
 
 
 @pytest.mark.parametrize("seed", range(3))
 def test_one_setting_restores_the_alerts_of_the_last_release(seed):
     kinds = ["error", "error", "correct", "correct", "hint", "backspace"]
-    released = _random_lesson(Lesson(level=RELEASED_LEVEL), seed, kinds)
+    released = _random_lesson(Lesson(level=UNWEIGHED_LEVEL), seed, kinds)
     assert _random_lesson(Lesson(("alert.weigh_answers", "off")), seed, kinds) == released
     assert _random_lesson(Lesson(), seed, kinds) != released
 
 
 def test_an_upgrade_turns_the_rule_on():
-    lesson = known_app(level=RELEASED_LEVEL)
+    lesson = known_app(level=UNWEIGHED_LEVEL)
     answer(lesson, "ooooooox" * 5)
     assert severity(lesson) == HIGH
     lesson.do(raise_feature_level={"level": FEATURE_LEVEL})
@@ -420,7 +384,7 @@ def test_the_simulators_troubles_keep_their_severities(trouble):
         return [(each.pattern, each.severity, each.pushed) for each in standing(lesson)]
 
     for seed in range(5):
-        assert alerts(FEATURE_LEVEL, seed) == alerts(RELEASED_LEVEL, seed) != []
+        assert alerts(FEATURE_LEVEL, seed) == alerts(UNWEIGHED_LEVEL, seed) != []
 
 
 # --- the text

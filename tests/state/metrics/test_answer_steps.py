@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from gaia_grpc.state.base.commands import LAST_VALUE_LEVEL
 from tests.state.metrics.lessons import Lesson
 
 STEP_MS = 30_000
@@ -48,3 +49,25 @@ def test_a_board_gets_the_value_with_the_latest_time() -> None:
     lesson.advance(1)
     lesson.publish([("score", 12.5, lesson.now_ms)])
     assert lesson.windows(with_answers=True)[0].metrics[0].last == 12.5
+
+
+def last_values(lesson: Lesson) -> dict[str, float | None]:
+    metrics = lesson.windows(with_answers=True)[0].metrics
+    return {each.metric_type: each.last if each.HasField("last") else None for each in metrics}
+
+
+def test_each_type_has_its_own_last_value_from_inside_the_window() -> None:
+    lesson = Lesson()
+    now_ms = lesson.now_ms
+    scores = [("score", 7, now_ms - 9), ("score", 5, now_ms), ("score", 99, now_ms + 1)]
+    lesson.omit(("click", 3, now_ms), samples=[*scores, ("level", 2, now_ms - 5)])
+    assert last_values(lesson) == {"click": None, "level": 2, "score": 5}
+    assert not any(each.HasField("last") for each in lesson.windows()[0].metrics)
+
+
+def test_below_its_level_there_is_no_last_value() -> None:
+    lesson = Lesson(level=LAST_VALUE_LEVEL - 1)
+    lesson.publish([("score", 7, lesson.now_ms)])
+    assert last_values(lesson) == {"score": None}
+    lesson.do(raise_feature_level={"level": LAST_VALUE_LEVEL})
+    assert last_values(lesson) == {"score": 7}

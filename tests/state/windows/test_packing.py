@@ -253,3 +253,31 @@ def test_an_empty_batch_packs_to_nothing() -> None:
     packed = pack_batch(metrics_pb2.MetricBatch(), max_future_ms=0)
     assert not packed.batch.columns
     assert packed.rejected == ()
+
+
+@pytest.mark.parametrize(
+    ("samples", "is_mixed"),
+    [
+        ([("error", 0), ("correct", 0)], True),
+        ([("Wrong-Answer", 0), ("click", 0), ("Right", 0)], True),
+        ([("mistake", 0), ("completion", 0)], True),
+        ([("errors", 0), ("accuracy", 0)], True),
+        ([("error", 9), ("error", 0), ("correct", 0)], True),
+        ([("error", 9), ("correct", 9), ("error", 0)], True),
+        ([("correct", 0), ("error", 0)], False),
+        ([("error", 1), ("correct", 0)], False),
+        ([("error", 0), ("correct", 1)], False),
+        ([("error", 0), ("hint", 0)], False),
+        ([("error", 9), ("hint", 0), ("correct", 0)], False),
+    ],
+    ids=str,
+)
+def test_a_batch_is_mixed_if_a_right_answer_follows_an_error_of_its_time(samples, is_mixed):
+    packed = pack(*[(name, 1, NOW - age_ms) for name, age_ms in samples])
+    assert packed.batch.mixed_answers == is_mixed
+
+
+def test_zeros_of_all_types_add_up_also_if_sampling_drops_them() -> None:
+    samples = [("error", 0, NOW), ("error", 2, NOW), ("?", 0, NOW), *[("keypress", 0, NOW)] * 40]
+    batch = make_batch(samples, sequence=1, sent_at_ms=NOW)
+    assert pack_batch(batch, max_future_ms=0, keep_one_in=10).zero_value_count == 41
