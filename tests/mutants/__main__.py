@@ -1,9 +1,15 @@
-"""`make mutants`: puts known bugs into the code, one at a time, and checks that a test fails.
+"""`make mutants`: puts bugs into the code, one at a time, and checks that a test fails.
 
     python -m tests.mutants [--only B4] [--fast] [--jobs 2] [--no-baseline]
 
-Prints the test that failed for each bug. Exits with 1 in three cases: no test noticed a bug, the
-text to replace is not in its file exactly once, or the tests fail without any bug.
+This uses the known bugs of `catalogue.py`, and prints the test that failed for each. It exits with
+1 in three cases: no test noticed a bug, the text to replace is not in its file exactly once, or the
+tests fail without any bug.
+
+    python -m tests.mutants [--in gaia_grpc/raft] [--since main] [--tests tests/raft]
+
+With `--in` or `--since`, it breaks the chosen lines mechanically (see `mechanical/`), and prints
+the mutants that no test notices. It exits with 1 if there are any, and with 2 after an error.
 """
 
 from __future__ import annotations
@@ -13,6 +19,7 @@ import sys
 import time
 
 from tests.mutants.catalogue import BUG_CLASSES, Mutant, all_mutants
+from tests.mutants.mechanical import command as mechanical
 from tests.mutants.runner import Verdict, baseline, run_mutants
 
 
@@ -48,7 +55,12 @@ def main() -> int:
     parser.add_argument(
         "--no-baseline", action="store_true", help="do not run the tests without bugs first"
     )
+    mechanical.add_options(parser)
     arguments = parser.parse_args()
+    if arguments.places or arguments.since:
+        return mechanical.run(arguments)
+    if arguments.tests or arguments.again:
+        parser.error("--tests and --again need --in or --since")
     mutants = chosen(arguments.only, arguments.fast)
     if not mutants:
         show(f"error: there is no mutant {arguments.only!r}")

@@ -1,0 +1,121 @@
+"""Collects the tests with pytest, judges the mutants in place of pytest's run, and prints them."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+import time
+from collections import Counter
+from collections.abc import Iterable
+from pathlib import Path
+
+import hypothesis
+import pytest
+
+from tests.mutants.mechanical.judging import Judge, Verdict
+from tests.mutants.mechanical.lines import chosen_lines
+from tests.mutants.mechanical.rewriting import RewrittenFiles
+
+PACKAGE = Path("gaia_grpc")
+PYTEST = (
+    "-qq", "-n0", "--timeout=0", "--tb=line", "--assert=plain", "--capture=sys",
+    "-p", "no:cacheprovider", "-m", "not long and not e2e",
+)  # fmt: skip
+ALL_KILLED, SOME_REMAIN, ERROR = 0, 1, 2
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    group = parser.add_argument_group("mechanical mutants, instead of the known bugs")
+    add = group.add_argument
+    add("--in", dest="places", nargs="+", type=Path, metavar="PATH", help="these files or folders")
+    add("--since", default="", metavar="COMMIT", help="the lines changed since this commit")
+    add(
+        "--tests",
+        nargs="+",
+        metavar="PATH",
+        help="default: the folders of the same names in tests/",
+    )
+    add(
+        "--again", type=Path, metavar="FILE", help="only the mutants that this earlier output lists"
+    )
+    add("--budget", type=float, default=10, metavar="S", help="CPU time of one mutant's tests (10)")
+    add(
+        "--wait", type=float, default=10, metavar="S", help="a test's delay before its timeout (10)"
+    )
+    add("--killed", action="store_true", help="also list each killed mutant with its test")
+
+
+def run(options: argparse.Namespace) -> int:
+    try:
+        lines = chosen_lines(options.places or [PACKAGE], options.since)
+        listed = options.again.read_text(encoding="utf-8") if options.again else None
+    except (OSError, ValueError) as error:
+        return _fail(str(error))
+    files = RewrittenFiles(lines, lambda label: listed is None or label in listed)
+    if not files.mutants:
+        return _fail("the chosen lines have no mutants")
+    tests = options.tests or _test_folders(mutant.path for mutant in files.mutants)
+    if not tests:
+        return _fail("no folder of tests has the name of this code; name the tests")
+    files.install()
+    plugin = Plugin(files, options)
+    pytest.main([*PYTEST, *tests], [plugin])
+    return _fail("the tests did not run") if plugin.exit_code is None else plugin.exit_code
+
+
+def _test_folders(paths: Iterable[Path]) -> list[str]:
+    folders = {Path("tests", *path.parts[1:2]) for path in paths}
+    return sorted(str(folder) for folder in folders if folder.is_dir())
+
+
+def _show(text: str) -> None:
+    print(text, file=sys.__stdout__, flush=True)
+
+
+def _fail(reason: str) -> int:
+    _show(f"error: {reason}")
+    return ERROR
+
+
+class Plugin:
+    def __init__(self, files: RewrittenFiles, options: argparse.Namespace) -> None:
+        self._files, self._options = files, options
+        self.exit_code: int | None = None
+
+    def pytest_sessionstart(self) -> None:
+        """The first failing example is enough: shrinking it would end in a timeout."""
+        phases = (hypothesis.Phase.explicit, hypothesis.Phase.generate)
+        hypothesis.settings.register_profile("mutants", hypothesis.settings(), phases=phases)
+        hypothesis.settings.load_profile("mutants")
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtestloop(self, session: pytest.Session) -> bool:
+        if bypassed := self._files.bypassed():
+            names = ", ".join(map(str, bypassed))
+            self.exit_code = _fail(f"no mutant was applied: the tests import another {names}")
+        elif session.items and not session.testsfailed:
+            self.exit_code = self._judge(session.items)
+        return True
+
+    def _judge(self, items: list[pytest.Item]) -> int:
+        options, mutants, began = self._options, self._files.mutants, time.monotonic()
+        judge = Judge(items, mutants, options.budget, options.wait)
+        _show(f"{len(mutants)} mutants; running {len(items)} tests without one")
+        failing = judge.first_pass(options.jobs)
+        for item in failing:
+            _show(f"left out, because it fails without a mutant: {item.nodeid}")
+        if len(failing) == len(items):
+            return _fail("all tests fail without a mutant")
+        counts: Counter[Verdict] = Counter()
+        for each in judge.judgments(options.jobs):
+            counts[each.verdict] += 1
+            if each.verdict is not Verdict.KILLED or options.killed:
+                detail = f" ({each.detail})" if each.detail else ""
+                _show(f"{each.verdict:<11} {each.mutant.label}{detail}")
+        summary = ", ".join(
+            f"{counts[verdict]} {verdict}" for verdict in Verdict if counts[verdict]
+        )
+        _show(f"{len(mutants)} mutants in {time.monotonic() - began:.0f} s: {summary}")
+        if counts[Verdict.NOT_APPLIED]:
+            return _fail("a mutant was not applied: its tests reach it only in some runs")
+        return ALL_KILLED if counts[Verdict.KILLED] == len(mutants) else SOME_REMAIN

@@ -1,0 +1,131 @@
+"""The mechanical mutants of a small project get the right verdicts."""
+
+import os
+import subprocess
+import sys
+
+import pytest
+
+from tests.mutants.catalogue import ROOT
+
+RELEASED = """\
+def untouched(values):
+    return min(values)
+"""
+ADDED = """
+
+def may_vote(member):
+    return member["is_voter"] and not member["is_lost"]
+
+
+def newest(members):
+    return max(each["index"] for each in members if each["is_voter"])
+
+
+def drain(queue, log):
+    while queue:
+        queue.pop()
+    log.append("drained")
+
+
+def reached_once(log):
+    log.clear()
+"""
+TESTS = """\
+from pathlib import Path
+
+from shop.rules import drain, may_vote, newest, reached_once
+
+seen = []
+
+
+def test_a_learner_does_not_vote():
+    assert not may_vote({"is_voter": False, "is_lost": False})
+
+
+def test_the_newest_index_is_found():
+    pairs = ((1, True), (3, True), (2, False))
+    assert newest([{"index": index, "is_voter": votes} for index, votes in pairs]) == 3
+
+
+def test_a_queue_is_drained():
+    seen.append("drained")
+    drain([1], [])
+
+
+def test_that_needs_the_one_before():
+    drain([], [])
+    assert seen
+
+
+def test_that_takes_another_path_each_time():
+    if not Path("marker").exists():
+        Path("marker").touch()
+        reached_once([])
+
+
+def test_that_always_fails():
+    assert may_vote({"is_voter": True, "is_lost": True})
+"""
+
+
+@pytest.fixture
+def mutants(tmp_path):
+    """Returns a function that runs the tool in the project, and returns its exit code and lines."""
+    rules = tmp_path / "shop" / "rules.py"
+    rules.parent.mkdir()
+    rules.write_text(RELEASED)
+    (tmp_path / "test_rules.py").write_text(TESTS)
+    git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.org"]
+    for words in (["init"], ["add", "."], ["commit", "--no-gpg-sign", "--message=first"]):
+        subprocess.run([*git, *words], cwd=tmp_path, check=True, capture_output=True)
+    rules.write_text(RELEASED + ADDED)
+
+    def run(*arguments):
+        plugins = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTEST_ADDOPTS": "-p xdist -p timeout"}
+        done = subprocess.run(
+            [sys.executable, "-m", "tests.mutants", "--wait=60", *arguments],
+            cwd=tmp_path,
+            env=os.environ | plugins | {"PYTHONPATH": str(ROOT)},
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert rules.read_text() == RELEASED + ADDED
+        lines = done.stdout.strip().splitlines()
+        return done.returncode, [" ".join(line.split()) for line in lines]
+
+    return run
+
+
+def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, tmp_path):
+    chosen = ("--in", "shop", "--tests", "test_rules.py")
+    code, lines = mutants(*chosen, "--since", "HEAD", "--killed")
+    verdicts = [line.partition("` (")[0].replace("shop/rules.py:", "") for line in lines[2:9]]
+    assert lines[1].endswith("fails without a mutant: test_rules.py::test_that_always_fails")
+    assert [line.removesuffix("`") for line in verdicts] == [
+        'killed 6:12 drop the operand `member["is_voter"]',
+        'untested 6:35 drop the operand `not member["is_lost"]',
+        'survived 10:53 drop the filter `each["is_voter"]',
+        'killed 10:12 use min in `max(each["index"] for each in members if each["is_voter"])',
+        "timeout 15:9 drop the statement `queue.pop()",
+        'survived 16:5 drop the statement `log.append("drained")',
+        "not applied 20:5 drop the statement `log.clear()",
+    ]
+    assert lines[9].endswith("2 killed, 2 survived, 1 untested, 1 timeout, 1 not applied")
+    assert (code, lines[10][:31]) == (2, "error: a mutant was not applied")
+
+    (tmp_path / "earlier.txt").write_text(lines[4])
+    code, again = mutants(*chosen, "--again", "earlier.txt")
+    assert (code, again[2:-1]) == (1, [lines[4]])
+
+
+def test_tests_that_import_another_copy_of_the_code_are_an_error(mutants, tmp_path):
+    copy = tmp_path / "installed" / "shop"
+    copy.mkdir(parents=True)
+    (copy / "rules.py").write_text(RELEASED + ADDED)
+    (tmp_path / "conftest.py").write_text("import sys\nsys.path.insert(0, 'installed')\n")
+    (copy / "__init__.py").touch()
+    code, lines = mutants("--in", "shop", "--tests", "test_rules.py")
+    assert code == 2
+    assert lines == ["error: no mutant was applied: the tests import another shop/rules.py"]
