@@ -82,3 +82,29 @@ def test_a_task_without_retries_never_runs_twice():
     log.claim(log.register("worker", capacity=SLOTS), SLOTS)
     lose_all_sessions(log)
     assert {log.task(each).state for each in ids} == {task_pb2.TASK_STATE_FAILED}
+
+
+def test_the_end_of_another_claim_makes_no_room_for_a_second_suspect():
+    log = Log()
+    suspects(log, 2)
+    log.enqueue()
+    session = log.register("worker", capacity=SLOTS)
+    _, other = log.claim(session, SLOTS)
+    log.complete(other)
+    assert log.claim(session) == []
+
+
+@pytest.mark.parametrize("end", ["failure", "suspension", "requeue"])
+def test_a_task_is_no_suspect_after_its_worker_has_survived_it_or_after_a_requeue(end):
+    log = Log()
+    ids = suspects(log, 2)
+    session = log.register("worker", capacity=SLOTS)
+    [first] = log.claim(session, SLOTS)
+    if end == "failure":
+        log.fail(first, retry_delay_ms=0)
+    elif end == "suspension":
+        log.do(release_task=log.held(first, wait_for_children=True))
+    else:
+        log.do(cancel_task={"task_id": first.task_id})
+        log.do(requeue_task={"task_id": first.task_id})
+    assert sorted(task.task_id for task in log.claim(session, SLOTS)) == ids

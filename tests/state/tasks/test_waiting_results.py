@@ -58,3 +58,21 @@ def test_a_new_claim_or_a_requeue_makes_it_stale(is_requeued):
 def test_below_its_level_the_attempt_fails():
     log, child = full(level=27)
     assert (offer(log, child), log.task(child.task_id).retry_count) == ("STALE_CLAIM", 1)
+
+
+def test_only_the_claim_that_waits_may_offer_its_result_again():
+    log, child = full()
+    offer(log, child)
+    stranger = type(child)(task_id=child.task_id, claim_token=child.claim_token)
+    stranger.claimed_by = log.register("stranger")
+    assert offer_result(log, stranger, b"small") == "STALE_CLAIM"
+    assert log.complete(child).refusal.reason == "STALE_CLAIM", "this call does not wait for room"
+    assert offer_result(log, child, b"small") == ""
+
+
+def test_a_newer_claim_that_was_released_does_not_inherit_the_wait_of_the_older():
+    log, older = full()
+    offer(log, older)
+    log.advance(WAITING_RESULT_MS)
+    log.do(release_task=log.held(newer := log.take("part")))
+    assert [offer_result(log, each, b"small") for each in (older, newer)] == ["STALE_CLAIM"] * 2
