@@ -6,6 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from gaia_grpc.state.base.calendar import Calendar
 from gaia_grpc.state.base.timers import Timer, Timers
 
 
@@ -133,3 +134,42 @@ def test_timers_agree_with_a_sorted_list(plan: list[tuple[int, bool]], now_ms: i
     assert timers.next_due_ms() == (min(kept)[0] if kept else None)
     timers.fire_due(now_ms, limit=10_000)
     assert [key for _, key in fired] == [timer[2] for timer in sorted(kept) if timer[0] <= now_ms]
+
+
+def test_timers_in_work_time_wait_for_each_pause_and_for_none_before_them():
+    calendar = Calendar()
+    calendar.paused_ms = 100  # as in a restored state
+    timers = Timers(calendar)
+    recording(timers, "log")
+    timers.register("work", lambda key: None, work_time=True)
+    timers.schedule(120, "log", 0)
+    timers.schedule(9, "work", 1)
+    timers.pause(10)
+    timers.schedule(3, "work", 2)
+    assert timers.next_due_ms() == 113
+    timers.pause(5)
+    assert timers.live() == [(118, "work", 2), (120, "log", 0), (124, "work", 1)]
+    assert (len(timers), calendar.paused_ms) == (3, 115)
+    assert [timers.fire_due(ms, limit=9) for ms in (117, 118, 123, 124)] == [0, 1, 1, 1]
+
+
+def test_timers_that_are_set_or_cancelled_between_two_steps_keep_the_order():
+    timers = Timers()
+    fired = recording(timers, "a")
+    handles = [timers.schedule(10 * key, "a", key) for key in range(1, 5)]
+    assert timers.fire_due(99, limit=9, has_room=lambda: not fired) == 1
+    timers.cancel(handles[1])
+    timers.schedule(35, "a", 5)
+    timers.schedule(5, "a", 6)
+    timers.fire_due(99, limit=9)
+    assert [key for _, key in fired] == [1, 6, 3, 5, 4]
+
+
+def test_a_handler_may_cancel_a_due_timer_and_set_an_earlier_one():
+    timers = Timers()
+    fired = recording(timers, "a")
+    cancelled, _ = timers.schedule(2, "a", 2), timers.schedule(3, "a", 3)
+    timers.register("b", lambda key: (timers.cancel(cancelled), timers.schedule(0, "a", 0)))
+    timers.schedule(1, "b", 1)
+    assert timers.fire_due(3, limit=9) == 3
+    assert fired == [("a", 0), ("a", 3)]
