@@ -4,7 +4,7 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client.task_results import outcome_error
-from gaia_grpc.common.failure_causes import cause_of, group_failures
+from gaia_grpc.common.failure_causes import MAX_CHARACTERS, cause_of, group_failures, main_line
 
 
 def failed(error, error_type="", task_type="mark", **fields):
@@ -61,3 +61,93 @@ async def test_each_failure_is_counted_and_the_largest_group_comes_first():
 
     groups = [(each.count, each.error) for each in await group_failures(tasks())]
     assert groups == [(3, "essay …"), (2, "HTTP 503"), (1, "a bug")]
+
+
+async def groups_of(*tasks):
+    async def numbered():
+        for number, task in enumerate(tasks, start=1):
+            task.task_id = f"t-{number}"
+            yield task
+
+    return await group_failures(numbered())
+
+
+@pytest.mark.parametrize("pages", ["788", "878", "887", "8788"])
+async def test_a_group_shows_a_number_only_if_all_its_tasks_have_it(pages):
+    [mixed] = await groups_of(*[failed(f"page {page} is empty") for page in pages])
+    [uniform] = await groups_of(*[failed("page 8 is empty") for _ in pages])
+    assert (mixed.error, uniform.error) == ("page … is empty", "page 8 is empty")
+
+
+async def test_a_group_has_the_example_of_its_first_task():
+    errors = ("a bug", "essay 7", "a bug", "essay 5", "essay 6")
+    largest, _ = await groups_of(*[failed(each, "OSError") for each in errors])
+    assert largest.fields() == {
+        "cause": cause_of(failed("essay 99", "OSError")).cause_id,
+        "count": 3,
+        "task_type": "mark",
+        "error": "OSError: essay …",
+        "example": "OSError: essay 7",
+        "example_task_id": "t-2",
+    }
+
+
+async def test_groups_are_ordered_by_their_size_and_then_by_their_first_task():
+    groups = await groups_of(*map(failed, "zyxwxvwvvvxy"))
+    found = [(each.error, each.count) for each in groups]
+    assert found == [("v", 4), ("x", 3), ("y", 2), ("w", 2), ("z", 1)]
+
+
+async def test_the_same_text_is_another_group_for_another_type_of_task_or_error():
+    plain, typed, hint = ("Busy: no",), ("no", "Busy"), ("no", "Busy", "hint")
+    groups = await groups_of(*[failed(*each) for each in (plain, hint, typed, typed, hint, typed)])
+    assert {each.error for each in groups} == {"Busy: no"}
+    found = [(each.cause.task_type, each.count) for each in groups]
+    assert found == [("mark", 3), ("hint", 2), ("mark", 1)]
+
+
+def test_the_id_of_a_cause_stays_valid_in_links_and_commands():
+    assert cause_of(failed("page 3 is empty", "OSError")).cause_id == "8a0bd48b22f2"
+
+
+def test_a_long_message_is_cut_after_its_ids_are_removed():
+    start = "x" * (MAX_CHARACTERS - 2)
+    assert cause_of(failed(f"{start} yz", "Busy")).text == f"Busy: {start} y"
+    assert cause_of(failed(f"{start} yz")).example == f"{start} y"
+    assert cause_of(failed(f"{'7' * MAX_CHARACTERS} is lost")).text == "… is lost"
+
+
+@pytest.mark.parametrize(
+    ("word", "is_id"),
+    [
+        ("XkPbQwRtzLmnAsDf", True),
+        ("XkPbQwRtzLmnAsD", False),
+        ("XkpbQwrtZlmnAsDf", True),
+        ("XkpbQwrtZlmnAsdf", False),
+        ("RESOURCE_EXHAUSTED", False),
+        ("deadbeef", True),
+        ("defaced", False),
+        ("deadbeefs", False),
+        ("undeadbeef", False),
+    ],
+)
+def test_a_word_without_digits_is_an_id_only_if_it_is_long_and_looks_random(word, is_id):
+    assert cause_of(failed(f"no {word}")).text == ("no …" if is_id else f"no {word}")
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        "\n  the cause \nmore",
+        "\nTraceback (most recent call last):\n  File x\n  the cause\n\n",
+        "the cause\nTraceback (most recent call last):\nOSError",
+    ],
+)
+def test_the_main_line_is_the_first_or_the_last_of_a_traceback(error):
+    assert main_line(error) == "the cause"
+
+
+def test_the_type_of_an_error_is_removed_only_from_the_start_of_its_message():
+    assert cause_of(failed("Busy: was Busy: twice", "Busy")).text == "Busy: was Busy: twice"
+    assert cause_of(failed("Busy today", "Busy")).text == "Busy: Busy today"
+    assert cause_of(failed(": no type")).text == ": no type"

@@ -167,3 +167,88 @@ def test_a_page_looks_at_no_task_that_it_does_not_return():
         # A filter takes a few lines to skip each block, up to EXAMINED_PER_PAGE blocks.
         allowed = 50 if request in near else 40 * 10_000 // BLOCK_SIZE
         assert lines_of_page(log, request) - before < allowed, request
+
+
+def test_a_list_may_begin_at_either_edge_of_a_block():
+    log = Log()
+    ids = add(log, ["grade"] * (BLOCK_SIZE + 4))
+    for place in range(BLOCK_SIZE - 4, BLOCK_SIZE + 2):
+        for task_type in ("", "grade"):
+            request = {"after_task_id": ids[place], "page_size": 2, "task_type": task_type}
+            pages = [log.ask(list_tasks={**request, "newest_first": at}) for at in (False, True)]
+            found = [[each.task_id for each in page.list_tasks.tasks] for page in pages]
+            assert found == [ids[place + 1 : place + 3], [ids[place - 1], ids[place - 2]]]
+
+
+@pytest.mark.parametrize("newest_first", [False, True])
+def test_a_later_page_has_the_tasks_that_match_by_then(newest_first):
+    log = Log()
+    ids = add(log, ["grade"] * 6)[:: -1 if newest_first else 1]
+    for task_id in (ids[0], ids[2], ids[4]):
+        log.do(cancel_task={"task_id": task_id})
+    request = {"state": PENDING, "page_size": 1, "newest_first": newest_first}
+    token = log.ask(list_tasks=request).list_tasks.next_page_token
+    for task_id in (ids[0], ids[4]):
+        log.do(requeue_task={"task_id": task_id})
+    log.do(cancel_task={"task_id": ids[3]})
+    assert listed(log, **request, page_token=token) == ids[4:]
+
+
+def test_a_sessions_list_has_its_current_claims_by_id_whatever_else_selects_them():
+    log = Log()
+    add(log, ["flow"])
+    worker, other = log.register("worker", capacity=99), log.register("other")
+    [flow] = log.claim(worker)
+    children = [{"task_type": "part", "idempotency_key": str(key)} for key in range(12)]
+    log.do(enqueue_child_tasks=log.held(flow, tasks=children))
+    log.claim(other)
+    claimed = log.claim(worker, 11)
+    for task in claimed[:5]:
+        log.complete(task)
+    for task in claimed[5:8]:
+        log.do(release_task=log.held(task))
+    log.claim(worker)
+    held = [claimed[at].task_id for at in (5, 8, 9, 10)]
+    assert listed(log, claimed_by=worker, page_size=2) == [flow.task_id, *held]
+    assert listed(log, claimed_by=worker, parent_task_id=flow.task_id) == held
+    assert [listed(log, claimed_by=worker, idempotency_key=key) for key in "016"] == [
+        [],
+        [],
+        held[:1],
+    ]
+    assert listed(log, claimed_by="s-000000000099") == []
+
+
+def test_the_children_of_a_flow_are_listed_in_both_orders_from_any_task_on():
+    log = Log()
+    add(log, ["flow"])
+    [flow] = log.claim(log.register("worker"))
+    for key in "abc":
+        child = {"task_type": "part", "idempotency_key": key}
+        log.do(enqueue_child_tasks=log.held(flow, tasks=[child]))
+        add(log, ["between"])
+    children, request = listed(log, task_type="part"), {"parent_task_id": flow.task_id}
+    assert listed(log, **request, newest_first=True, page_size=1) == children[::-1]
+    between = listed(log, task_type="between")[1]
+    assert listed(log, **request, after_task_id=between) == children[2:]
+    assert listed(log, **request, after_task_id=between, newest_first=True) == children[1::-1]
+    assert listed(log, **request, idempotency_key="b") == children[1:2]
+
+
+def test_a_key_finds_its_newer_task_after_the_older_one_is_removed():
+    log = Log()
+    delete(log, log.enqueue(idempotency_key="k"))
+    newer = log.enqueue(idempotency_key="k")
+    assert listed(log, idempotency_key="k") == [newer]
+
+
+def test_results_and_tracebacks_end_a_page_only_if_it_has_them(monkeypatch):
+    monkeypatch.setattr(queries, "MAX_RESULT_BYTES", 10)
+    log = Log()
+    ids = add(log, ["grade"] * 4)
+    first, second, third, _ = log.claim(log.register("worker", capacity=4), 4)
+    log.complete(first, result=bytes(6))
+    log.fail(second, traceback="line")
+    log.complete(third, result=bytes(1))
+    assert pages_of(log, with_results=True) == [ids[:3], ids[3:]]
+    assert pages_of(log) == [ids]

@@ -3,9 +3,11 @@
 import pytest
 
 from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE
+from gaia_grpc.state.tasks import dependencies, explain
 from gaia_grpc.state.tasks.record import state_name
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk
+from tests.state.tasks.small_queue import fill
 
 HOUR_MS = 3_600_000
 DAY_MS = 24 * HOUR_MS
@@ -326,3 +328,199 @@ def test_an_older_cluster_refuses_all_three_commands():
     flow = log.begin()
     assert log.add_wait(flow) == log.send(flow.task_id) == "FEATURE_LEVEL"
     assert log.refuse(cancel_child_tasks=log.held(flow)).reason == "FEATURE_LEVEL"
+
+
+def test_a_signal_ends_all_its_sleeps_but_no_other_child_and_nothing_of_another_flow(log):
+    other_id, flow = log.waiting_flow(sleep="first"), log.begin()
+    log.spawn(flow, 1, payload=b"verdict")
+    for sleep in ("first", "second"):
+        log.add_wait(flow, sleep=sleep)
+    log.send(flow.task_id)
+    assert log.states() == "BLOCKED SCHEDULED CLAIMED PENDING COMPLETED COMPLETED COMPLETED"
+    assert log.send(other_id, b"no") == "stored"
+
+
+def test_a_wait_that_has_timed_out_is_no_signal_for_a_later_sleep(log):
+    log.add_wait(flow := log.begin(), 1_000)
+    log.advance(1_000)
+    log.add_wait(flow, sleep="later")
+    assert log.waits(flow.task_id)["later//sleep"] == ("SCHEDULED", b"")
+
+
+def test_a_replay_does_not_end_a_woken_sleep_again(log):
+    log.add_wait(flow := log.begin(), sleep="first")
+    log.send(flow.task_id)
+    before = log.children(flow.task_id), log.stats()
+    log.advance(1_000)
+    log.add_wait(flow, sleep="first")
+    assert (log.children(flow.task_id), log.stats()) == before
+
+
+def test_a_sleep_of_no_length_goes_to_no_worker(log):
+    log.add_wait(flow := log.begin(), 0, sleep="first", signal="")
+    assert not log.claim(log.session_id)
+    log.advance(1)
+    assert log.waits(flow.task_id) == {"first//sleep": ("COMPLETED", b"")}
+
+
+def test_a_signal_is_too_late_once_its_wait_is_due_even_before_the_timer_has_fired(log):
+    flow_id = log.waiting_flow()
+    log.now_ms += HOUR_MS
+    assert log.send(flow_id) == "SIGNAL_EXPIRED"
+    assert log.waits(flow_id) == {"verdict//signal": ("SCHEDULED", b"")}
+
+
+def test_the_refusal_of_a_late_signal_names_what_ended_first(log):
+    timed_out, cancelled, given_up = (log.waiting_flow(ms) for ms in (1_000, HOUR_MS, DAY_MS))
+    log.advance(1_000)
+    log.do(cancel_task={"task_id": log.children(given_up).tasks[0].task_id})
+
+    def refusal(task_id):
+        found = log.refuse(send_signal={"task_id": task_id, "signal": "verdict", "value": b"yes"})
+        details = {each.key: each.value for each in found.details}
+        assert details == {"task_id": task_id, "state": log.state(task_id)}
+        return found.reason, found.message.removeprefix(f"task {task_id} no longer accepts the ")
+
+    assert refusal(given_up) == ("SIGNAL_EXPIRED", "signal: its wait for verdict was cancelled")
+    for each in (timed_out, cancelled, given_up):
+        log.do(cancel_task={"task_id": each})
+    log.advance(HOUR_MS)
+    assert refusal(timed_out) == ("SIGNAL_EXPIRED", "signal: its wait for verdict has timed out")
+    assert refusal(cancelled) == refusal(given_up) == ("TASK_FINISHED", "signal: it is CANCELLED")
+
+
+def test_a_signal_wakes_no_discarded_sleep_that_is_still_to_be_cancelled(log, monkeypatch):
+    monkeypatch.setattr(dependencies, "CHILDREN_PER_ENTRY", 1)
+    flow = log.begin()
+    for number in range(6):
+        log.add_wait(flow, sleep=f"sleep-{number}")
+    log.cancel_and_requeue(flow.task_id, from_start=True)
+    log.add_wait(log.take("flow"), sleep="sleep-0")
+    assert log.send(flow.task_id) == "stored"
+    log.advance(10)
+    assert log.states() == f"CLAIMED {'CANCELLED ' * 6}COMPLETED COMPLETED"
+
+
+def test_each_child_that_ends_with_its_parent_says_how_that_ended(log):
+    log.add_wait(completed := log.begin())
+    log.complete(completed)
+    log.add_wait(failed := log.begin())
+    log.fail(failed, permanent=True)
+    errors = [log.children(each.task_id).tasks[0].last_error for each in (completed, failed)]
+    assert errors == [
+        f"its parent {completed.task_id} has completed",
+        f"its parent {failed.task_id} has failed or was cancelled",
+    ]
+
+
+def test_a_parent_that_completes_at_once_does_not_save_its_discarded_children(log, monkeypatch):
+    monkeypatch.setattr(dependencies, "CHILDREN_PER_ENTRY", 1)
+    flow_id = log.map(log.begin(), 5)
+    log.cancel_and_requeue(flow_id, from_start=True)
+    log.spawn(flow := log.take("flow"), 1)
+    log.complete(flow)
+    log.advance(10)
+    assert log.states() == f"COMPLETED {'CANCELLED ' * 5}PENDING"
+    assert log.task("t-000000000002").last_error.endswith("has failed or was cancelled")
+
+
+def test_a_worker_that_loses_a_cancelled_child_gets_no_other_one_of_the_same_call(log):
+    log.spawn(flow := log.begin(), 3)
+    log.spawn(log.begin(), 3)
+    log.claim(worker := log.register("small"))
+    waiter = log.wait(worker)
+    log.do(cancel_child_tasks=log.held(flow, idempotency_keys=["0", "1", "2"]))
+    assert [each.task_id for each in log.waited(waiter).tasks] == ["t-000000000006"]
+    assert log.states() == "CLAIMED CANCELLED CANCELLED CANCELLED CLAIMED CLAIMED PENDING PENDING"
+
+
+def test_a_flow_that_cancels_a_failed_child_keeps_its_failure(log):
+    log.spawn(flow := log.begin(), 1)
+    failed = log.fail(log.take("part"), permanent=True, error_type="Busy")
+    log.do(cancel_child_tasks=log.held(flow, idempotency_keys=["0"]))
+    assert (log.state(failed.task_id), log.task(failed.task_id).last_error_type) == (
+        "FAILED",
+        "Busy",
+    )
+
+
+def test_each_flow_of_a_list_has_used_a_failure_by_its_own_newest_child(log):
+    flows = [log.begin() for _ in range(3)]
+    for flow in flows:
+        log.spawn(flow, 1)
+        log.fail(log.take("part"), permanent=True)
+    log.add_wait(flows[1])
+    for flow in flows:
+        log.send(flow.task_id, signal="early")
+        log.do(release_task=log.held(flow))
+    failed = log.ask(list_tasks={"state": "TASK_STATE_FAILED"}).list_tasks.tasks
+    assert [each.outcome_used for each in failed] == [False, True, False]
+
+
+def test_the_explanation_names_the_first_waits_and_counts_the_other_children(log, monkeypatch):
+    monkeypatch.setattr(explain, "MOST_NAMED", 2)
+    log.advance(700)
+    log.spawn(flow := log.begin(), 3)
+    log.add_wait(flow, DAY_MS)
+    log.add_wait(flow, HOUR_MS, sleep="pause", signal="")
+    log.add_wait(flow, 2 * HOUR_MS, signal="reply")
+    log.suspend(flow)
+    verdict = "waits for verdict until 2023-11-15T22:13:20Z"
+    pause = "sleeps in pause until 2023-11-14T23:13:20Z"
+    explained = [log.explain(each).explanation for each in (flow.task_id, "t-000000000006")]
+    assert explained == [
+        f"blocked; {verdict}; {pause}; waits for 4 of its children to finish",
+        f"scheduled; its flow {pause}; no worker claims it",
+    ]
+    for _ in range(3):
+        log.complete(log.take("part"))
+    log.advance(2 * HOUR_MS)
+    assert log.explain(flow.task_id).explanation == f"blocked; {verdict}"
+
+
+def test_waits_that_have_ended_make_no_room_and_open_ones_take_none_of_the_reserve():
+    log = WaitLog(("task.max_pending", "40"))
+    flow = log.begin()
+    for number in range(10):
+        log.add_wait(flow, signal=f"signal-{number}")
+    for number in range(3):
+        log.send(flow.task_id, signal=f"signal-{number}")
+    log.do(cancel_child_tasks=log.held(flow, idempotency_keys=["signal-3//signal"]))
+    assert [fill(log, name, sizes=[0]) for name in "abcdef"] == [39, 1, 1, 1, 1, 0]
+
+
+def test_open_waits_take_no_place_of_children():
+    log = WaitLog(("task.max_pending", "4"))
+    flow = log.begin()
+    for number in range(5):
+        log.add_wait(flow, signal=f"signal-{number}")
+    assert [log.spawn(flow, 1, first) for first in range(5)] == [""] * 4 + ["QUEUE_FULL"]
+
+
+@pytest.mark.parametrize("is_restored", [False, True])
+def test_a_root_waits_for_room_only_while_children_can_make_some(is_restored):
+    log = WaitLog()
+    first, second = log.begin(), log.begin()
+    log.spawn(second, 1)
+    log.do(cancel_child_tasks=log.held(second, idempotency_keys=["0"]))
+    log.spawn(first, 2)
+    log.add_wait(first)
+    log.do(update_settings={"changes": [{"name": "task.max_pending", "value": "1"}]})
+    for _ in range(2):
+        if is_restored:
+            log.machine = restored(whole(log.machine))
+        assert log.spawn(second, 1) == log.spawn(second, 1, 1) == "QUEUE_FULL"
+        log.complete(log.take("part"))
+    assert not log.spawn(second, 2)
+
+
+def test_only_a_wait_that_began_during_a_wrong_skip_moves_back_with_it():
+    log = WaitLog()
+    before, real_ms = log.waiting_flow(300 * DAY_MS), log.now_ms
+    delayed = log.enqueue(delay_ms=200 * DAY_MS)
+    log.off_for(100 * DAY_MS)
+    log.do(cancel_task={"task_id": before})
+    log.do(catch_up={"to_ms": real_ms, "clocks": 2, "agreed": True})
+    log.do(take_back_skips={})
+    ends = log.children(before).tasks[0].available_time, log.task(delayed).available_time
+    assert [each.ToMilliseconds() - real_ms for each in ends] == [300 * DAY_MS, 200 * DAY_MS]
