@@ -4,6 +4,7 @@ import grpc
 import pytest
 from gaia.access.v1 import access_pb2
 from gaia.batch.v1 import batch_pb2
+from gaia.cluster.v1 import cluster_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc import errors
@@ -92,6 +93,28 @@ async def test_it_enqueues_only_its_types_until_an_operator_adds_one(school):
     put = access_pb2.PutPrincipalRequest(principal_id="shop", role=CALLER, task_types=["mail"])
     await school.access.PutPrincipal(put, **as_("pat"))
     assert await enqueue(school, "shop", "mail")
+    assert (await failure_of(enqueue(school, "shop", "essay"))).reason == "NOT_YOURS"
+
+
+async def test_the_same_types_in_another_order_are_the_same_request(school):
+    for task_types in (["mail", "essay"], ["essay", "mail", "essay"]):
+        put = access_pb2.PutPrincipalRequest(
+            principal_id="shop", role=CALLER, task_types=task_types, request_id="r"
+        )
+        found = await school.access.PutPrincipal(put, **as_("pat"))
+        assert found.principal.task_types == ["essay", "mail"]
+
+
+@pytest.mark.parametrize("task_types", [["essay", ""], [f"t{number}" for number in range(101)]])
+async def test_its_types_are_ids_and_at_most_a_hundred(school, task_types):
+    failed = await failure_of(add(school, "new", role=CALLER, task_types=task_types))
+    assert failed.code is grpc.StatusCode.INVALID_ARGUMENT
+
+
+async def test_it_sees_of_the_status_only_what_leads_to_the_leader(school):
+    status = await school.cluster.GetStatus(cluster_pb2.GetStatusRequest(), **as_("shop"))
+    assert status.leader_address
+    assert not status.state_hash
 
 
 def calls_about(school, task_id):
@@ -162,8 +185,17 @@ async def test_only_a_caller_has_task_types(school):
         assert failed.code is grpc.StatusCode.INVALID_ARGUMENT
 
 
-async def test_there_are_no_callers_until_every_peer_is_upgraded():
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"role": CALLER, "task_types": ["essay"]},
+        {"role": CALLER},
+        {"role": access_pb2.ROLE_WORKER, "task_types": ["essay"]},
+    ],
+)
+async def test_there_are_no_callers_until_every_peer_is_upgraded(fields):
     async with serve_school() as school:
         school.node.set_status(feature_level=CALLER_LEVEL - 1)
-        failed = await failure_of(add(school, "new", role=CALLER, task_types=["essay"]))
+        failed = await failure_of(add(school, "new", **fields))
     assert failed.reason == "FEATURE_LEVEL"
+    assert failed.metadata["required_feature_level"] == str(CALLER_LEVEL)

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import grpc
 import pytest
 from gaia.access.v1 import access_pb2
 from gaia.cluster.v1 import cluster_pb2
 from google.protobuf.duration_pb2 import Duration
 
+from gaia_grpc.services.access.joining import Admission
+from tests.support.fake_node import FakeControl, FakeNode
 from tests.support.secure_peer import as_, digest, serve_school
 from tests.support.served_peer import failure_of
 
@@ -37,3 +41,13 @@ async def test_9_only_an_invited_machine_is_let_in(token: str) -> None:
         request = access_pb2.JoinPeerRequest(peer_address="127.0.0.1:9")
         failure = await failure_of(peer.access.JoinPeer(request, **as_(token)))
         assert failure.code is grpc.StatusCode.UNAUTHENTICATED
+
+
+async def test_each_machine_gets_a_free_name_and_the_same_one_when_it_asks_again():
+    node = FakeNode()
+    admission = Admission(SimpleNamespace(log=node), FakeControl(node), lambda: (b"ca", b"key"))
+    names = []
+    for port in (7, 8, 7):
+        request = access_pb2.JoinPeerRequest(peer_address=f"127.0.0.1:{port}")
+        names.append((await admission.join(request, None)).node_id)
+    assert names == ["n4", "n5", "n4"]

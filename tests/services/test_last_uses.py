@@ -37,6 +37,18 @@ async def test_a_peer_tells_the_last_use_of_each_token() -> None:
         assert used == ["kim", "pat"]
 
 
+async def test_a_later_use_replaces_an_earlier_one_and_only_for_its_token(tmp_path):
+    node = FakeNode()
+    audit, begin_ms = AuditLog(tmp_path / "audit", node, lambda: 0.0), node.status().now_ms
+    for name in ("c-7", "c-8"):
+        audit.uses.note(name)
+    assert last_use_ms(audit, 7) == begin_ms
+    await node.let_pass(5_000)
+    await node.propose(b"\x8a\x01\x00", timeout_s=1)
+    audit.uses.note("c-8")
+    assert [last_use_ms(audit, each) for each in (7, 8)] == [begin_ms, begin_ms + 5_000]
+
+
 async def test_the_last_use_survives_a_restart_until_it_is_old(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -72,6 +72,22 @@ class School(Lesson):
         self.credentials[token] = self.find(token).credential
         return credential
 
+    def principal(self, name: str) -> access_pb2.Principal:
+        return self.ask(get_principal={"principal_id": name}).get_principal.principal
+
+    def stored(self, section: str) -> list[bytes]:
+        """Returns the records of one section of a snapshot, which peers compare by their hash."""
+        return list(next(each for each in self.machine.parts if each.name == section).freeze())
+
+    def revoke(self, token: str) -> command_pb2.CommandResult:
+        """Returns any result."""
+        found = self.find(token).principal
+        ids = {
+            "principal_id": found.principal_id,
+            "credential_id": found.credentials[0].credential_id,
+        }
+        return self.apply_fields(revoke_credential=ids)
+
     @contextmanager
     def caller(self, token: str) -> Iterator[None]:
         """Makes the owner of a token the caller."""

@@ -6,10 +6,11 @@ import pytest
 from gaia.access.v1 import access_pb2
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.state.base.commands import DOORS_LEVEL
+from gaia_grpc.state.base.commands import DOORS_LEVEL, SHARES_LEVEL
 from tests.state.access.school import APP, READER, with_class
 from tests.state.metrics.lessons import ROOM
 from tests.state.snapshots import restored, whole_snapshot
+from tests.state.test_schools_apart import publish
 
 DOOR = access_pb2.ROLE_DOOR
 ACCEPTED = metrics_pb2.BATCH_STATUS_ACCEPTED
@@ -52,6 +53,11 @@ def test_a_missing_classroom_is_found_in_the_rosters_as_they_are_now(fields):
     [
         {"put_classroom": {"classroom_id": ROOM}},
         {"put_classroom": {"classroom_id": "lms:1", "teacher_ids": ["kim"]}},
+        {"put_classroom": {"classroom_id": "lms:1", "student_ids": ["ana"]}},
+        {"put_classroom": {"classroom_id": "new"}},
+        {"change_classroom": {"classroom_id": "lms:1", "add_teacher_ids": ["kim"]}},
+        {"change_classroom": {"classroom_id": "lms:1", "remove_teacher_ids": ["kim"]}},
+        {"change_classroom": {"classroom_id": "lms:1", "remove_student_ids": ["ana"]}},
         {"put_classroom": {"classroom_id": "lms:mixed", "student_ids": ["lms:a"]}},
         {"change_classroom": {"classroom_id": ROOM, "add_teacher_ids": ["lms:t"]}},
         {"change_classroom": {"classroom_id": "lms:1", "add_student_ids": ["ana"]}},
@@ -70,6 +76,35 @@ def test_a_door_changes_only_rosters_in_which_all_ids_are_its_own(command):
         assert school.refuse(**command).reason == "NOT_YOUR_ROSTER"
     with school.caller("plain"):
         assert school.refuse(change_classroom=own).reason == "NOT_YOUR_ROSTER"
+
+
+def test_the_questions_of_a_class_are_for_its_apps_and_for_those_of_all_classrooms():
+    school = with_class()
+    school.add("all", APP, all_classrooms=True)
+    school.add("web", DOOR)
+
+    def reasons(token):
+        with school.caller(token):
+            found = [school.query(list_question_texts={"classroom_id": at}) for at in (ROOM, "6a")]
+        return [each.refusal.reason for each in found]
+
+    assert reasons("tablets") == ["", "NOT_YOUR_CLASS"]
+    assert reasons("all") == reasons("web") == ["", ""]
+
+
+@pytest.mark.parametrize(("level", "room"), [(SHARES_LEVEL - 1, ""), (SHARES_LEVEL, "oak-5b")])
+def test_the_school_of_a_batch_decides_between_two_students_with_one_id(level, room):
+    school = with_class(level)
+    for name in ("elm", "oak"):
+        school.do(put_school={"school_id": name})
+        roster = {"classroom_id": f"{name}-5b", "student_ids": ["17"]}
+        school.do(put_classroom=roster, school_id=name)
+    school.add("all", APP, all_classrooms=True)
+    with school.caller("all"):
+        assert "several" in publish(school, "").message
+        assert bool(publish(school, "", school="oak").accepted_count) == bool(room)
+    found = school.query(get_aggregate={"student_id": "17", "app_name": "math"})
+    assert found.get_aggregate.aggregate.classroom_id == room
 
 
 def test_a_door_reads_no_more_than_a_reader():
@@ -101,7 +136,8 @@ def test_below_their_level_apply_knows_neither():
     school = with_class(DOORS_LEVEL - 1)
     assert school.refuse(put_principal={"principal_id": "x", "role": DOOR}).field == "role"
     body = {"principal_id": "x", "role": APP, "classroom_ids": [ROOM], "all_classrooms": True}
-    assert not school.do(put_principal=body).principal.all_classrooms
+    found = school.do(put_principal=body | {"id_prefixes": ["lms:"]}).principal
+    assert (found.all_classrooms, found.id_prefixes) == (False, [])
 
 
 def test_a_snapshot_keeps_both():

@@ -1,13 +1,13 @@
 """An LMS that registers itself, and teachers whom it limits to some groups."""
 
 import pytest
-from gaia.access.v1.access_pb2 import ROLE_DOOR, ROLE_TEACHER
+from gaia.access.v1.access_pb2 import ROLE_DOOR, ROLE_TEACHER, LmsRegistration
 
 from gaia_grpc.state.access.lms import MAX_LMS
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, LMS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LMS_LEVEL, MEMORY_LEVEL
 from tests.state.access.school import School, digest
 from tests.state.answers.sets import NUMBER, OPEN
-from tests.state.snapshot_checks import check_restored
+from tests.state.snapshot_checks import check_restored, restored, whole
 from tests.state.test_schools_apart import publish
 
 HOUR_MS = 3_600_000
@@ -91,6 +91,80 @@ def test_there_is_a_bound_and_a_feature_level():
     assert (len(listed(log)), list(listed(log, page_token=token))) == (MAX_LMS, ["n9"])
     assert invite(School(level=LMS_LEVEL - 1).secure(), "a") == "FEATURE_LEVEL"
     assert invite(School(), "a") == "CLUSTER_OPEN"
+
+
+@pytest.mark.parametrize(("level", "after_ms"), [(MEMORY_LEVEL - 1, 1_000), (MEMORY_LEVEL, 0)])
+def test_only_older_levels_advise_a_retry_at_the_bound_and_a_deletion_makes_room(level, after_ms):
+    log, more = School(level=level).secure(), {"lms_id": "more", "secret_sha256": digest("more")}
+    for number in range(MAX_LMS):
+        invite(log, f"n{number}")
+    assert log.refuse(invite_lms=more | {"lifetime_ms": 1}).retry_after_ms == after_ms
+    log.do(delete_lms={"lms_id": "n0"})
+    assert not invite(log, "more")
+
+
+def test_one_issuer_serves_several_names_and_a_new_registration_frees_the_earlier_client():
+    log = School().secure()
+
+    def registered(name, issuer, client_id):
+        invite(log, name)
+        address = {"lms_id": name, "secret_sha256": digest(name)}
+        body = address | {"registration": {"issuer": issuer, "client_id": client_id}}
+        return not log.apply_fields(register_lms=body).HasField("refusal")
+
+    assert registered("a", "moodle", "1")
+    assert registered("b", "moodle", "2")
+    assert registered("c", "canvas", "1")
+    assert not registered("d", "moodle", "2")
+    assert registered("b", "moodle", "3")
+    assert registered("d", "moodle", "2")
+
+
+def test_a_list_shows_when_an_lms_has_registered_and_when_its_open_address_ends():
+    log, start_ms = School().secure(), School().now_ms
+
+    def times_ms():
+        log.machine = restored(whole(log.machine))
+        [found] = log.ask(list_lms={}).list_lms.systems
+        assert found.HasField("registration") == found.HasField("register_time")
+        return [
+            getattr(found, name).ToMilliseconds() - start_ms if found.HasField(name) else None
+            for name in ("register_time", "address_expire_time")
+        ]
+
+    invite(log, "a")
+    assert times_ms() == [None, HOUR_MS]
+    log.now_ms += 5
+    register(log, "a")
+    assert times_ms() == [5, None]
+    log.now_ms += 2
+    invite(log, "a")
+    assert times_ms() == [5, HOUR_MS + 7]
+    log.now_ms += HOUR_MS
+    assert times_ms() == [5, None]
+
+
+def test_a_registration_is_stored_without_unknown_fields():
+    log, known = School().secure(), LmsRegistration(issuer="a")
+    sent = LmsRegistration.FromString(known.SerializeToString() + b"\xc0\xa3\x09\x01")
+    invite(log, "a")
+    log.do(register_lms={"lms_id": "a", "secret_sha256": digest("a"), "registration": sent})
+    [found] = log.ask(list_lms={}).list_lms.systems
+    assert found.registration.SerializeToString() == known.SerializeToString()
+
+
+def test_a_narrow_door_lists_those_of_its_systems_that_it_asks_for_in_their_order():
+    log = School().secure()
+    log.add("narrow", ROLE_DOOR, id_prefixes=["a:", "c:", "d:"], lms_only=True)
+    for name in ("d", "c", "b", "aa", "a"):
+        invite(log, name)
+    with log.caller("narrow"):
+        assert list(listed(log)) == ["a", "c", "d"]
+        assert list(listed(log, id_prefixes=["c:"])) == ["c"]
+        first = log.ask(list_lms={"page_size": 2}).list_lms
+        assert list(listed(log, page_size=2, page_token=first.next_page_token)) == ["d"]
+        assert log.query(list_lms={"id_prefixes": ["a:", "b:"]}).HasField("refusal")
+        assert register(log, "aa") == "NOT_YOUR_ROSTER"
 
 
 # --- groups

@@ -58,3 +58,52 @@ def test_only_a_change_that_says_so_widens_it():
     assert log.refuse(put_principal={**DOOR, "id_prefixes": []}).field == "lms_only"
     log.do(put_principal={**DOOR, "lms_only": False})
     assert not any(refusals(log, ""))
+
+
+def test_it_takes_no_codes_and_no_holds():
+    log, student = with_door(lms_only=True), {"classroom_id": "lms:5b", "student_id": "lms:17"}
+    with log.caller("web"):
+        assert not log.query(get_work=student).HasField("refusal")
+        results = [
+            log.query(get_work=student | {"hold_key": "key"}),
+            log.query(look_up_code={"code": "BCDFGHJK"}),
+            log.apply_fields(take_name=student | {"key_sha256": digest("key")}),
+        ]
+    assert all("need no code" in each.refusal.message for each in results)
+
+
+def test_it_reads_no_work_of_a_student_whom_the_roster_does_not_name():
+    log = with_door(lms_only=True)
+    with log.caller("web"):
+        found = log.query(get_work={"classroom_id": "lms:5b", "student_id": "lms:99"})
+    assert "no roster" in found.refusal.message
+
+
+@pytest.mark.parametrize("lms_only", [True, False])
+def test_it_reports_only_the_places_of_its_students_who_have_no_hold(lms_only):
+    log = with_door(lms_only=lms_only)
+    log.do(update_settings={"changes": [{"name": "classroom.join_codes", "value": "on"}]})
+    log.do(change_classroom={"classroom_id": "lms:5b", "add_student_ids": ["17"]})
+    log.do(open_join={"classroom_id": "lms:5b", "code": "BCDFGHJK"})
+    held = {"classroom_id": "lms:5b", "student_id": "lms:18", "key_sha256": digest("key")}
+    log.do(take_name=held | {"code": "BCDFGHJK"})
+    sent = [("5b", "lms:18"), ("lms:5b", "17"), ("lms:5b", "lms:17"), ("lms:5b", "lms:18")]
+    places = [
+        {"place": {"classroom_id": at, "student_id": who, "online": True}} for at, who in sent
+    ]
+    places[-1]["key_sha256"] = digest("key")
+    with log.caller("web"):
+        log.do(report_places={"places": places})
+    found = [
+        (each.classroom_id, each.student_id)
+        for at in ("5b", "lms:5b")
+        for each in log.ask(get_places={"classroom_id": at}).get_places.places
+    ]
+    assert found == ([("lms:5b", "lms:17")] if lms_only else sent)
+
+
+def test_it_sends_nothing_of_a_member_of_its_class_who_is_not_of_its_lms():
+    log = with_door(lms_only=True)
+    log.do(change_classroom={"classroom_id": "lms:5b", "add_student_ids": ["17"]})
+    with log.caller("web"):
+        assert "serves only an LMS" in publish(log, "lms:5b", student="17").message

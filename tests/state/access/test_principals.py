@@ -221,3 +221,40 @@ def test_a_restored_machine_has_the_same_principals_and_owners() -> None:
     school.do(delete_principal={"principal_id": "w1"})
     for begin_at in range(8, len(school.entries), 5):
         check_restored(school.entries, begin_at)
+
+
+def test_a_list_of_one_role_goes_on_after_the_last_of_its_page_and_ends_with_that_role():
+    school = with_class()
+    school.add("max", TEACHER)
+    asked = {"role": TEACHER, "page_size": 2}
+    token = school.ask(list_principals=asked).list_principals.next_page_token
+    last = school.ask(list_principals=asked | {"page_token": token}).list_principals
+    assert ([each.principal_id for each in last.principals], last.next_page_token) == (["max"], "")
+
+
+def test_a_token_is_found_with_its_own_end_and_without_the_other_tokens():
+    school = with_class()
+    newer = school.issue("w1", "newer", lifetime_ms=HOUR_MS, label="laptop")
+    assert newer.expire_time.ToMilliseconds() == school.now_ms + HOUR_MS
+    assert list(school.find("newer").principal.credentials) == [newer]
+    [older] = school.find("w1").principal.credentials
+    assert not older.HasField("expire_time")
+
+
+def test_a_repeated_issue_changes_nothing_even_with_other_times():
+    school = with_class()
+    first, before = school.issue("w1", "newer", lifetime_ms=HOUR_MS), principal(school, "w1")
+    assert school.issue("w1", "newer", retire_others_ms=0) == first
+    assert principal(school, "w1") == before
+
+
+def test_a_restored_peer_shows_each_principal_and_token_as_before():
+    school = with_class()
+    school.now_ms += 7
+    school.add("anas", APP, classroom_ids=["6a", "5b"], student_id="ana")
+    school.add("kim-at-home", TEACHER, teacher_id="kim")
+    school.now_ms += 5
+    school.issue("anas", "newer", lifetime_ms=HOUR_MS, label="tablet", retire_others_ms=9)
+    before = school.ask(list_principals={})
+    school.machine = restored(whole(school.machine))
+    assert school.ask(list_principals={}) == before

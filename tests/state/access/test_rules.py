@@ -61,6 +61,24 @@ def test_a_revoked_credential_changes_and_reads_nothing_more() -> None:
     )
 
 
+def test_a_refusal_tells_a_missing_credential_from_a_revoked_one():
+    school = with_class()
+    school.credential = 0
+    assert school.refuse(enqueue_tasks={}).message == "the call has no credential"
+    assert school.refuse(enqueue_tasks={}, credential=99).message == "the credential was revoked"
+
+
+def test_the_limits_of_one_read_do_not_apply_to_the_next():
+    school = with_class()
+    alert_of(school, "ana")
+    task_id = school.enqueue(payload=b"essay")
+    for token in ("page", "lee"):
+        with school.caller(token):
+            school.ask(get_settings={})
+        assert school.ask(get_task={"task_id": task_id}, credential=0).get_task.task.payload
+        assert school.alerts()
+
+
 def test_a_client_needs_a_credential_and_a_peer_does_not() -> None:
     school = with_class()
     school.credential = 0
@@ -290,6 +308,26 @@ def test_whoever_is_no_operator_reads_only_itself() -> None:
     assert school.ask(get_principal={}).get_principal.principal.principal_id == "pat"
 
 
+def test_an_operator_reads_any_principal_and_others_may_name_themselves():
+    school = with_class()
+    assert school.principal("kim").principal_id == "kim"
+    with school.caller("w1"):
+        assert school.principal("w1") == school.principal("")
+
+
+def test_a_teacher_writes_in_the_own_name_only():
+    school = with_class()
+    about = {"alert_id": alert_of(school, "ana"), "teacher_id": "lee"}
+    with school.caller("kim"):
+        for name, body in (
+            ("acknowledge_alert", about),
+            ("record_intervention", about | {"kind": "help"}),
+            ("put_own_class", {"name": "5b", "teacher_id": "lee"}),
+        ):
+            assert school.refuse(**{name: body}).reason == "OTHER_TEACHER"
+        school.do(acknowledge_alert=about | {"teacher_id": "kim"})
+
+
 # --- own class
 
 
@@ -333,6 +371,15 @@ def test_an_app_is_told_whether_its_token_or_the_roster_is_the_cause(level, caus
     assert (lacked.reason, lacked.cause) == ("NOT_YOUR_CLASS", cause)
     assert ("room-2" in lacked.message) == bool(cause)
     assert (missed.reason, missed.cause) == ("NOT_YOUR_CLASS", "")
+
+
+def test_an_app_without_a_classroom_in_its_batch_gets_only_those_of_its_token():
+    school = with_class()
+    school.do(change_classroom={"classroom_id": "room-2", "add_student_ids": ["ana"]})
+    with school.caller("tablets"):
+        assert "no roster" in school.errors(1, student="cem", classroom_id="").message
+        school.errors(1, student="ana", classroom_id="")
+    assert school.window("ana").classroom_id == ROOM
 
 
 def test_an_app_of_one_student_sends_nothing_of_others() -> None:

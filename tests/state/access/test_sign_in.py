@@ -133,3 +133,24 @@ def test_an_older_level_compares_addresses_letter_by_letter():
     school = with_class(LEAVING_LEVEL - 1)
     teach(school, "A.B@oak.example")
     assert school.refuse(sign_in=asking("a.b@oak.example", "t")).reason == "NOT_FOUND"
+
+
+def test_a_refusal_says_how_many_ids_differ_from_an_address_only_in_case(school):
+    teach(school, "A.B@oak.example", "a.B@oak.example", "A.b@oak.example")
+    refusal = school.refuse(sign_in=asking("a.b@oak.example", "t"))
+    details = {each.key: each.value for each in refusal.details}
+    assert details == {"teacher": "a.b@oak.example", "spellings": "3"}
+
+
+def test_a_teacher_who_has_left_all_rosters_sees_no_class_and_signs_in_no_more(school):
+    sign_in(school, "kim", "first")
+    teach(school, "lee", room=ROOM)
+    assert classes_of(school, "first") == []
+    assert school.refuse(sign_in=asking("kim", "t")).reason == "NOT_FOUND"
+
+
+def test_the_principal_id_of_a_teacher_is_the_same_in_every_release():
+    assert signed_in_id("kim.1") == "signin:kim.1"
+    assert signed_in_id("a@b") == f"signin:a_b.{digest('a@b').hex()[:12]}"
+    assert signed_in_id("a" * 100) == "signin:" + "a" * 100
+    assert signed_in_id("a" * 101) == f"signin:{'a' * 100}.{digest('a' * 101).hex()[:12]}"
