@@ -1,0 +1,94 @@
+"""Short logs in which every kind of command succeeds."""
+
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from tests.sim.system.checks.rare_logs import RARE_LOGS
+from tests.state.access.school import School, digest
+from tests.state.answers.sets import OwnClass
+from tests.state.harness import Log, command
+from tests.state.tasks.flows import FlowLog
+
+
+def peers():
+    log = Log()
+    log.do(report_peer={"node_id": "n2", "lost": True})
+    log.do(report_certificate={"node_id": "n1", "severity": "SEVERITY_MEDIUM"})
+    log.do(bundle={"commands": [command(advance_time={}).SerializeToString()]})
+    log.do(raise_feature_level={"level": FEATURE_LEVEL})
+    log.do(renew_cluster={"number_floor": 1 << 30})
+    return log
+
+
+def waiting_claims():
+    log = Log()
+    session_id = log.register("w", capacity=2)
+    log.beat(session_id)
+    log.do(put_task_policy={"task_type": "grade", "max_retries": 1})
+    log.do(cancel_claim_wait={"waiter_id": log.wait(session_id)})
+    waiter_id = log.wait(session_id, ingress_id=7)
+    log.enqueue()
+    log.do(accept_claim_waits={"waiter_ids": [waiter_id]})
+    log.do(delete_task_policy={"task_type": "grade"})
+    return log
+
+
+def locks():
+    log, held = Log(), {"name": "a", "holder": "first"}
+    held["fencing_token"] = log.do(acquire_lock=held).lock.lock.fencing_token
+    wait = {"name": "a", "wait_ms": 9_000, "ingress_id": 7}
+    gone, kept = (log.do(acquire_lock=wait | {"holder": each}).lock.waiter_id for each in "bc")
+    log.do(cancel_lock_wait={"waiter_id": gone})
+    log.do(renew_lock=held | {"lease_ms": 5_000})
+    log.do(release_lock=held)
+    log.do(accept_lock_waits={"waiter_ids": [kept]})
+    return log
+
+
+def signals():
+    log = FlowLog()
+    flow = log.begin()
+    log.spawn(flow, 2)
+    log.do(cancel_child_tasks=log.held(flow, idempotency_keys=["0"]))
+    log.do(add_wait=log.held(flow, signal="verdict", duration_ms=9_000))
+    log.do(send_signal={"task_id": flow.task_id, "signal": "verdict", "value": b"1"})
+    return log
+
+
+def teachers():
+    log, room = School().secure(), {"classroom_id": "5b"}
+    log.do(put_classroom=room | {"teacher_ids": ["kim"], "student_ids": ["ana"]})
+    log.do(sign_in={"teacher_id": "kim", "token_sha256": digest("kim")})
+    log.errors(*range(5), **room)
+    log.do(acknowledge_alert={"alert_id": log.alerts()[0].alert_id, "teacher_id": "kim"})
+    log.do(record_intervention={"student_id": "ana", "teacher_id": "kim", "kind": "help"})
+    log.do(sign_out={"token_sha256": digest("kim")})
+    return log
+
+
+def requests_for_help():
+    log = School()
+    log.publish([("help", 1, log.now_ms)])
+    about = {"alert_id": log.alerts()[0].alert_id, "teacher_id": "kim"}
+    log.do(snooze_alert=about | {"duration_ms": 60_000})
+    log.do(record_intervention={"student_id": "ana", "teacher_id": "kim", "kind": "help"})
+    log.publish([("help", 1, log.now_ms)], student="ben")
+    log.do(resolve_alert={"alert_id": log.alerts()[0].alert_id, "teacher_id": "kim"})
+    log.publish([("error", 1, log.now_ms)] * 5 + [("correct", 1, log.now_ms)] * 9, student="cem")
+    return log
+
+
+def led_set():
+    log = OwnClass()
+    log.join("tablet")
+    log.confirm(log.member())
+    log.report(log.place(key="tablet"))
+    log.lead(paused=True)
+    log.leave("tablet")
+    log.do(close_join=log.room)
+    with log.caller("pat"):
+        log.do(import_results=log.set_ids)
+    log.do(delete_question=log.room | {"question_id": log.set.question_ids[0]})
+    log.do(delete_set=log.set_ids)
+    return log
+
+
+EXAMPLES = (peers, waiting_claims, locks, signals, teachers, requests_for_help, led_set, *RARE_LOGS)

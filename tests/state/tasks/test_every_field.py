@@ -1,0 +1,95 @@
+"""Each field of a new task reaches every place that needs it. A new field is tested by itself.
+
+base/test_new_fields.py checks its feature level.
+"""
+
+import pytest
+from gaia.task.v1.task_pb2 import NewTask
+
+from gaia_grpc.services.task_specs import task_spec
+from tests.sim.system.checks.contents import contents_of, differences
+from tests.state.new_fields import fill
+from tests.state.snapshot_checks import check_equal, restored, whole
+from tests.state.tasks.flows import FlowLog
+
+SAMPLES = {
+    "depends_on": {"depends_on": ["t-000000000001"]},
+    "ordered_payload": {"ordered_payload": b"x", "idempotency_key": "k"},
+}
+"""For fields that need a certain value, or another field."""
+FIELDS = set(NewTask.DESCRIPTOR.fields_by_name)
+NOT_COMPARED = {"idempotency_key", "headers", "ordered_payload"}
+NOT_IN_TEMPLATES = {"idempotency_key", "headers", "ordered_payload", "depends_on"}
+NOT_IN_CHILDREN = {"depends_on", "fair_key", "account"}
+
+
+def new_task(name="", **fields):
+    task = NewTask(**{"task_type": "grade", **SAMPLES.get(name, {}), **fields})
+    if name and name not in SAMPLES:
+        fill(task, NewTask.DESCRIPTOR.fields_by_name[name])
+    return task
+
+
+def with_flow():
+    """Returns a log whose first task is a claimed flow."""
+    log = FlowLog()
+    return log, log.begin()
+
+
+def enqueue(log, task):
+    return log.do(enqueue_tasks={"tasks": [task_spec(task)]}).tasks.tasks[0].task_id
+
+
+def shown(log, task_id, *left_out):
+    task = log.task(task_id)
+    for name in ("task_id", *left_out):
+        task.ClearField(name)
+    return task
+
+
+@pytest.mark.parametrize("name", sorted(FIELDS))
+def test_the_stored_task_shows_the_field(name):
+    log, _ = with_flow()
+    bare, task_id = enqueue(log, new_task()), enqueue(log, new_task(name))
+    advice = f"copy {name} in `task_spec`, and carry it through state/tasks/ to `Task`"
+    assert shown(log, task_id) != shown(log, bare), advice
+
+
+@pytest.mark.parametrize("name", sorted(FIELDS))
+def test_a_snapshot_keeps_the_field(name):
+    log, _ = with_flow()
+    enqueue(log, new_task(name))
+    log.do(cancel_task={"task_id": enqueue(log, new_task(name, idempotency_key="finished"))})
+    twin = restored(whole(log.machine))
+    lost = list(differences(contents_of(log.machine), contents_of(twin)))
+    assert not lost, f"add {name} to TaskRecord in snapshot.proto, and to state/tasks/codec.py"
+    check_equal(log.machine, twin)
+
+
+@pytest.mark.parametrize("name", sorted(FIELDS - NOT_COMPARED))
+def test_an_idempotency_key_compares_the_field(name):
+    log, _ = with_flow()
+    enqueue(log, new_task(idempotency_key="k"))
+    other = task_spec(new_task(name, idempotency_key="k"))
+    reason = log.apply_fields(enqueue_tasks={"tasks": [other]}).refusal.reason
+    advice = f"add {name} to `content_digest`, but only where it is set: old digests must stay"
+    assert reason == "IDEMPOTENCY_KEY_REUSED", advice
+
+
+@pytest.mark.parametrize("name", sorted(FIELDS - NOT_IN_TEMPLATES))
+def test_a_schedule_passes_the_field_on(name):
+    log, _ = with_flow()
+    direct = enqueue(log, new_task(name))
+    log.do(put_schedule={"name": "n", "task": new_task(name), "interval": {"seconds": 60}})
+    [run] = log.do(trigger_schedule={"name": "n"}).tasks.tasks
+    advice = f"copy {name} in `_spec` of state/spanning/schedules.py"
+    assert shown(log, run.task_id) == shown(log, direct), advice
+
+
+@pytest.mark.parametrize("name", sorted(FIELDS - NOT_IN_CHILDREN))
+def test_a_child_gets_the_field(name):
+    (log, flow), task = with_flow(), new_task(name, idempotency_key="k")
+    log.do(enqueue_child_tasks=log.held(flow, tasks=[task_spec(task)]))
+    [child] = log.children(flow.task_id).tasks
+    advice = f"pass {name} on in `add_children` of state/tasks/enqueue.py"
+    assert shown(log, child.task_id, "parent_task_id") == shown(log, enqueue(log, task)), advice
