@@ -9,11 +9,14 @@ import threading
 import weakref
 from collections import deque
 from collections.abc import Iterator
+from types import SimpleNamespace
 
 import pytest
 
 from gaia_grpc.node import collecting
 from gaia_grpc.node.collecting import LONG_NS, MAX_YOUNG, THRESHOLDS, ShortCollections
+from tests.support.virtual_cluster import pass_time
+from tests.support.virtual_time import in_virtual_time
 
 
 class Clock:
@@ -138,6 +141,33 @@ def test_a_count_keeps_no_object_of_another_thread_alive():
 )
 def test_young_objects_are_counted_when_they_should_reach_their_limit(young, growth, expected_s):
     assert collecting.time_to_next_count_s(young, growth, 0.5) == expected_s
+
+
+@pytest.mark.parametrize(
+    ("load", "objects_a_second", "max_counts"),
+    [(0, 0, 1), (1, 0, 10), (1, 0.22 * MAX_YOUNG, 14), (1, 1.8 * MAX_YOUNG, 20)],
+    ids=["idle", "no growth", "slow growth", "quick growth"],
+)
+@in_virtual_time
+async def test_young_objects_are_counted_rarely_and_collected_soon_after_their_limit(
+    monkeypatch, load, objects_a_second, max_counts
+):
+    now_s = asyncio.get_running_loop().time
+    counted, collected_s = [], [now_s()]
+
+    def count_young():
+        counted.append(objects_a_second * (now_s() - collected_s[-1]))
+        return counted[-1]
+
+    monkeypatch.setattr(collecting, "count_young", count_young)
+    monkeypatch.setattr(collecting, "time", SimpleNamespace(thread_time=lambda: load * now_s()))
+    monkeypatch.setattr(gc, "collect", lambda: collected_s.append(now_s()))
+    running = asyncio.create_task(ShortCollections().run())
+    await pass_time(9.9)
+    running.cancel()
+    assert max_counts / 2 < len(counted) <= max_counts
+    assert len(collected_s) - 1 == sum(each > MAX_YOUNG for each in counted)
+    assert max(counted) < 1.2 * MAX_YOUNG
 
 
 @pytest.mark.slow

@@ -12,10 +12,16 @@ import pytest
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.config import StorageConfig
-from gaia_grpc.errors import OverloadedError
+from gaia_grpc.errors import NotLeaderError, OverloadedError
 from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.node.loop import large_commands
-from gaia_grpc.node.loop.large_commands import MAX_PIECES_UNDER_WAY, PIECE_BYTES, LargeCommands
+from gaia_grpc.node.loop.large_commands import (
+    MAX_BACKLOG_S,
+    MAX_COMMANDS_UNDER_WAY,
+    MAX_PIECES_UNDER_WAY,
+    PIECE_BYTES,
+    LargeCommands,
+)
 from gaia_grpc.node.loop.pending import Proposal
 from tests.support.local_cluster import (
     FAST,
@@ -29,6 +35,7 @@ from tests.support.local_cluster import (
 )
 from tests.support.patience import PATIENCE_S
 from tests.support.quick_run import few
+from tests.support.virtual_cluster import pass_time
 from tests.support.virtual_time import in_virtual_time
 
 TASKS = 100
@@ -171,3 +178,33 @@ async def test_the_backlog_has_a_share_of_the_peers_memory(monkeypatch):
     await asyncio.sleep(0)
     for task in commands._sending.values():
         task.cancel()
+
+
+@pytest.mark.parametrize("is_applied", [True, False], ids=["applied", "failed"])
+@in_virtual_time
+async def test_commands_are_refused_only_while_all_turns_are_taken_and_the_oldest_is_late(
+    is_applied,
+):
+    def propose(entry):
+        pieces.append(piece := Proposal(entry, asyncio.get_running_loop().create_future()))
+        return piece
+
+    pieces, commands = [], LargeCommands(propose)
+    oldest = commands.put(b"late")
+    await pass_time(MAX_BACKLOG_S + 0.1)
+    for _ in range(MAX_COMMANDS_UNDER_WAY - 1):
+        commands.put(b"has a turn")
+    await pass_time(0.1)
+    with pytest.raises(OverloadedError, match="8 large writes"):
+        commands.put(b"refused")
+    if is_applied:
+        pieces[0].future.set_result(SimpleNamespace(term=1))
+    else:
+        pieces[0].future.set_exception(NotLeaderError("another leader"))
+    await pass_time(0.1)
+    assert (oldest.future.exception() is None) == is_applied
+    for command in (b"has a turn", b"waits for one"):
+        commands.put(command)
+    await pass_time(MAX_BACKLOG_S - 0.1)
+    with pytest.raises(OverloadedError, match="9 large writes"):
+        commands.put(b"refused")

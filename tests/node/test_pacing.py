@@ -1,9 +1,13 @@
 """A snapshot hurries only while the log grows, and the log stays bounded."""
 
+import asyncio
+from itertools import count
+from types import SimpleNamespace
+
 import pytest
 
 from gaia_grpc.config import StorageConfig
-from gaia_grpc.node.snapshots import pacing
+from gaia_grpc.node.snapshots import pacing, taking
 from gaia_grpc.node.snapshots.pacing import (
     GENTLE_GROWTH,
     GENTLE_PAUSE_S,
@@ -17,6 +21,9 @@ from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.state.machine import StateMachine
 from tests.node.test_snapshots import enqueue_some, snapshotting
 from tests.support.local_cluster import running, until
+from tests.support.patience import PATIENCE_S
+from tests.support.virtual_cluster import pass_time, time_until, virtual_cluster
+from tests.support.virtual_time import in_virtual_time
 
 TICK_MS = 10
 
@@ -94,3 +101,56 @@ async def test_a_peer_paces_its_snapshot_by_the_growth_of_its_log(tmp_path, monk
         await until(lambda: set(pauses.values()) == {HURRIED_PAUSE_S})
         is_held = False
         await until(lambda: cluster.drivers[leader].status().snapshot_index)
+
+
+@pytest.fixture
+def slow_records(monkeypatch):
+    """Each step of a copy takes 0.6 ms of a slice. A snapshot that does not hurry takes seconds."""
+    clock = SimpleNamespace(
+        perf_counter_ns=count(0, 600_000).__next__,
+        monotonic=lambda: asyncio.get_running_loop().time(),
+    )
+    monkeypatch.setattr(taking, "time", clock)
+    monkeypatch.setattr(pacing, "GENTLE_PAUSE_S", 0.2)
+    monkeypatch.setattr(pacing, "LONG_PAUSE_S", 0.2)
+
+
+@pytest.mark.usefixtures("slow_records")
+@in_virtual_time
+async def test_a_request_hurries_the_snapshot_under_way_and_not_the_next_one(tmp_path):
+    async with virtual_cluster(tmp_path, 1, snapshot_every_entries=40) as cluster:
+        driver = cluster.drivers["n1"]
+        for _ in range(2):
+            before = driver.status().snapshot_index
+            while driver.status().applied_index < before + 40:
+                await cluster.write()
+            await pass_time(1)
+            assert driver.status().snapshot_index == before
+            taken = asyncio.create_task(driver.take_snapshot(timeout_s=PATIENCE_S))
+            assert await time_until(taken.done) < 0.5
+            assert driver.status().snapshot_index >= before + 40
+
+
+@pytest.mark.usefixtures("slow_records")
+@in_virtual_time
+async def test_a_snapshot_that_replaces_a_damaged_one_hurries(tmp_path):
+    async with virtual_cluster(tmp_path, 1) as cluster:
+        driver = cluster.drivers["n1"]
+        await asyncio.gather(*(cluster.write() for _ in range(20)))
+        driver.inbound.running().snapshots.renew()
+        assert await time_until(lambda: driver.status().snapshot_index) < 0.2
+
+
+@pytest.mark.usefixtures("slow_records")
+@in_virtual_time
+async def test_long_pauses_of_a_busy_loop_leave_a_snapshot_fewer_slices(tmp_path, monkeypatch):
+    async with virtual_cluster(tmp_path, 1) as cluster:
+        driver, slices = cluster.drivers["n1"], []
+        stats = driver.inbound.running().snapshots.stats
+        await asyncio.gather(*(cluster.write() for _ in range(100)))
+        for pause_s in (0.001, 0.006, 0.02):
+            monkeypatch.setattr(pacing, "HURRIED_PAUSE_S", pause_s)
+            await cluster.write()
+            await driver.take_snapshot(timeout_s=PATIENCE_S)
+            slices.append(stats.slices - sum(slices))
+        assert slices[0] > 3 * slices[1] > 6 * slices[2]

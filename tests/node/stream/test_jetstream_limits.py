@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import math
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from nats.aio.client import Client, ServerVersion
@@ -19,6 +20,7 @@ from gaia_grpc.errors import (
     UnavailableError,
 )
 from gaia_grpc.node.api import SnapshotSummary
+from gaia_grpc.node.stream.api import RefusedError
 from gaia_grpc.node.stream.jetstream import connection
 from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
@@ -155,6 +157,26 @@ async def test_a_cluster_with_too_little_storage_ends_the_start_at_once(tmp_path
 def test_a_start_waits_for_servers_that_may_still_take_the_stream(reasons, is_final):
     error = APIError(400, f"no suitable peers for placement{reasons}", err_code=10005)
     assert connection._is_refusal(error) is is_final
+
+
+@pytest.mark.parametrize(
+    ("code", "description", "kind", "advice"),
+    [
+        (10005, "no peers, insufficient storage", RefusedError, "lower stream.max_size_bytes"),
+        (10005, "no peers, server tag not unique", RefusedError, "correct the tags"),
+        (10005, None, UnavailableError, "servers must run"),
+        (10113, "max bytes is required", RefusedError, "set stream.max_size_bytes"),
+        (10027, "too many streams", RefusedError, "change that limit"),
+        (10027, None, RefusedError, "change that limit"),
+        (10008, "insufficient storage", UnavailableError, "servers must run"),
+    ],
+)
+def test_each_error_of_the_servers_has_its_own_advice(code, description, kind, advice):
+    servers = connection.Connection(["nats://127.0.0.1:1"], "")
+    servers._ready = SimpleNamespace(is_connected=True)
+    with pytest.raises(kind, match=advice) as raised, servers.use():
+        raise APIError(400, description, err_code=code)
+    assert raised.type is kind
 
 
 async def test_an_account_that_demands_a_size_for_each_stream_can_be_used(account):
