@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from dataclasses import replace
 from typing import Any
 
 import grpc
@@ -43,6 +44,16 @@ async def test_the_status_is_that_of_the_peer(peer: ServedPeer) -> None:
     earlier = await get_status(peer, at_index=2)
     assert earlier.hash_index == 2
     assert earlier.state_hash != status.state_hash
+
+
+@pytest.mark.twin_only
+async def test_the_status_names_a_stalled_write_and_each_member_that_stores_nothing(peer):
+    first, second, third = peer.node.status().members
+    members = first, replace(second, stores_nothing=True), replace(third, reachable=False)
+    peer.node.set_status(members=members, stalled_write_ms=2_500)
+    status = await get_status(peer)
+    assert [each.stores_nothing for each in status.peers] == [False, True, False]
+    assert status.stalled_write_ms == 2_500
 
 
 async def test_a_hash_that_is_not_kept_is_out_of_range(peer: ServedPeer) -> None:

@@ -140,6 +140,27 @@ async def test_each_heartbeat_names_those_of_its_claims_that_have_ended(serve):
         assert await asyncio.gather(*together) == [tokens, [], []]
 
 
+async def test_each_ended_claim_is_named_once_and_in_rising_order(peer):
+    session = await peer.register()
+    [held] = await hold(peer, session)
+    tokens = [1_024, 77, held.claim_token, 1_024, 519]
+    response = await call(peer, "Heartbeat", session_id=session.session_id, claim_tokens=tokens)
+    assert response.ended_claim_tokens == [77, 519, 1_024]
+    assert (response.term, response.applied_index) == (3, peer.node.status().applied_index)
+
+
+async def test_an_earlier_claim_of_a_task_does_not_extend_the_later_one(serve):
+    async with serve({"task.claim_timeout": "20s"}) as peer:
+        session = await peer.register()
+        [earlier] = await hold(peer, session)
+        claim = {"task_id": earlier.task_id, "claim_token": earlier.claim_token}
+        await call(peer, "ReleaseTask", session_id=session.session_id, **claim)
+        [later] = (await call(peer, "ClaimTasks", session_id=session.session_id)).tasks
+        await peer.node.let_pass(5_000)
+        assert await ended(peer, session, [earlier]) == [earlier.claim_token]
+        assert (await now(peer, later)).claim_expire_time == later.claim_expire_time
+
+
 async def test_all_claims_of_a_session_that_registers_again_have_ended(peer):
     session = await peer.register()
     [lost] = await hold(peer, session)
