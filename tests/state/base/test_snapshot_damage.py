@@ -181,3 +181,10 @@ def test_only_an_empty_machine_takes_a_header() -> None:
     machine.apply(1, EntryKind.NOOP, b"")
     with pytest.raises(InvariantError):
         machine.restore_header(header())
+
+
+@pytest.mark.parametrize("field", ["unchecked_finished", "unchecked_by_policy"])
+def test_a_check_of_more_finished_tasks_than_there_are_is_rejected(field):
+    counters = snapshot_pb2.TaskCounters(**{field: 1})
+    with pytest.raises(StorageDamagedError, match="unchecked"):
+        restored(forged([("header", header()), ("task_counters", counters)]))

@@ -193,3 +193,20 @@ def test_a_purged_task_takes_its_deadline_along() -> None:
     assert len(log.tasks()._store.extras) == 1
     assert log.machine.next_due_ms() is not None
     assert "deadline.task" not in {kind for _, kind, _ in log.machine._context.timers.live()}
+
+
+def test_clearing_one_optional_field_keeps_the_others():
+    log = Log()
+    session = log.register("worker", capacity=3)
+    dated, typed = log.enqueue(deadline_ms=9_000), log.enqueue()
+    first, second = log.claim(session, 2)
+    log.fail(first, retry_delay_ms=5_000)
+    log.fail(second, error_type="OSError", permanent=True)
+    log.do(requeue_task={"task_id": typed})
+    dependent = log.enqueue(depends_on=[typed])
+    log.do(cancel_task={"task_id": dependent})
+    log.do(requeue_task={"task_id": dependent})
+    assert log.task(typed).last_error_type == "OSError"
+    assert list(log.task(dependent).depends_on) == [typed]
+    log.advance(9_000)
+    assert log.task(dated).state == task_pb2.TASK_STATE_FAILED
