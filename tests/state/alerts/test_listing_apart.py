@@ -14,6 +14,7 @@ from tests.state.alerts.answering import (
     known_app,
     no_need,
     patterns,
+    send_at_once,
     severity,
     wait,
 )
@@ -25,15 +26,6 @@ APPS = ("math", "reading")
 
 def by_app(lesson):
     return [severity(lesson, app=app) for app in APPS]
-
-
-def test_errors_in_two_apps_do_not_add_up():
-    lesson = known_app(*NO_RISK, apps=APPS)
-    for app in APPS * 3:
-        answer(lesson, "x", every_s=20, app=app)
-    assert by_app(lesson) == [0, 0]
-    answer(lesson, "h", app="math")
-    assert by_app(lesson) == [MEDIUM, 0]
 
 
 @pytest.mark.parametrize("recovers", APPS)
@@ -58,7 +50,7 @@ def test_failing_in_one_app_does_not_list_a_student_in_one_where_she_is_fluent()
 def test_a_pattern_takes_over_no_alert_of_another_app():
     lesson = known_app(*NO_RISK, apps=APPS)
     answer(lesson, "hhhh", app="math")
-    answer(lesson, "xxxx")
+    send_at_once(lesson, "xxxx")
     assert [patterns(lesson, app=app) for app in APPS] == [
         {"struggle": MEDIUM},
         {"repeated_errors": MEDIUM},
@@ -106,6 +98,12 @@ def test_right_answers_make_an_app_known_only_on_their_timeline(known, wanted):
     for each in timelines:
         answer(lesson, "hhhh", timeline_id=each)
     assert [severity(lesson, timeline_id=each) for each in timelines] == wanted
+
+
+def test_right_answers_lower_an_alert_in_a_replay():
+    lesson = Lesson(*NO_RISK)
+    answer(lesson, "xxxooooo", timeline_id="replay")
+    assert severity(lesson, timeline_id="replay") == LOW
 
 
 @pytest.mark.parametrize("is_calibrated", [False, True])

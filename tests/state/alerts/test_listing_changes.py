@@ -66,6 +66,17 @@ def test_no_need_from_before_the_rule_does_not_discount_earlier_answers():
     assert severity(lesson) == MEDIUM
 
 
+def test_a_low_pattern_does_not_end_no_need_for_an_alert_of_the_first_levels():
+    lesson = known_app(level=LIFE_LEVEL - 1)
+    answer(lesson, "xxx")
+    upgrade(lesson)
+    answer(lesson, "o", student="ben")
+    wait(lesson, 65)
+    no_need(lesson)
+    answer(lesson, "ph")
+    assert severity(lesson) == LOW
+
+
 def test_an_upgrade_lists_nobody_for_earlier_answers_until_a_new_one_is_wrong():
     lesson = known_app(*NO_RISK, level=UNWEIGHED_LEVEL)
     answer(lesson, "hhhh")

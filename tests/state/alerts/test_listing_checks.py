@@ -84,7 +84,7 @@ def test_only_a_wrong_accuracy_is_new_trouble(values, wanted):
 
 def test_requests_for_help_are_no_hints():
     lesson = known_app(*NO_RISK)
-    answer(lesson, "hhh???")
+    answer(lesson, "???hhh")
     assert patterns(lesson) == {"asked_for_help": HIGH}
 
 
@@ -143,10 +143,11 @@ def test_right_answers_outweigh_no_pattern_while_most_answers_are_wrong():
 # --- the way off the list
 
 
-def test_a_student_leaves_the_list_10_s_after_the_last_check_at_which_she_failed():
+@pytest.mark.parametrize("failing_s", [20, 25])
+def test_a_student_leaves_the_list_10_s_after_the_last_check_at_which_she_failed(failing_s):
     lesson = known_app(*NO_RISK)
     answer(lesson, "hhhh", every_s=5)
-    wait(lesson, 60)
+    wait(lesson, failing_s)
     answer(lesson, "ooo")
     lesson.advance(6_999)
     assert severity(lesson) == MEDIUM

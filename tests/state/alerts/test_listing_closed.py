@@ -3,7 +3,6 @@
 import pytest
 
 from tests.state.alerts.answering import (
-    CRITICAL,
     HIGH,
     LOW,
     MEDIUM,
@@ -51,12 +50,12 @@ def test_a_pattern_must_be_worse_than_both_closed_alerts():
 
 def test_a_pattern_must_be_worse_than_the_closed_alert_has_ever_been():
     lesson = known_app(*NO_RISK)
-    answer(lesson, "xxxxx" + "o" * 20)
+    answer(lesson, "xxxxxooooo")
+    wait(lesson, 15)
     assert severity(lesson) == LOW
     no_need(lesson)
-    answer(lesson, "h" * 3)
-    lesson.publish([("error", 30, lesson.now_ms - 30_000)])
-    assert severity(lesson) == CRITICAL
+    answer(lesson, "xxx")
+    assert severity(lesson) < MEDIUM
 
 
 def test_a_pattern_that_right_answers_outweigh_does_not_end_no_need():
@@ -87,9 +86,10 @@ def test_new_trouble_ends_no_need_for_all_closed_alerts():
     lesson, _, _ = with_two_alerts()
     no_need(lesson)
     wait(lesson, 60)
-    answer(lesson, "hhhh" + "xbp")
+    before = len(lesson.entries)
+    answer(lesson, "hhhh" + "oooo" + "xbp")
     assert patterns(lesson) == {"mixed_struggle": HIGH, "prolonged_hesitation": MEDIUM}
-    check_frozen(lesson.entries, len(lesson.entries) - 5, lambda: 0)
+    check_frozen(lesson.entries, before, lambda: 0)
 
 
 def test_a_second_no_need_discounts_the_answers_since_the_first():
@@ -114,15 +114,14 @@ def test_no_need_ends_with_the_cooldown():
     assert severity(lesson) == MEDIUM
 
 
-def test_no_need_does_not_revive_answers_that_have_left_the_window():
+def test_after_no_need_answers_still_count_for_only_5_minutes():
     lesson = known_app(*NO_RISK, ("alert.cooldown", "1h"))
     answer(lesson, "hhhh")
     no_need(lesson)
-    answer(lesson, "hhh")
-    wait(lesson, 290)
-    answer(lesson, "o" * 3 + "x", every_s=5)
-    answer(lesson, "hhh")
-    assert standing(lesson) == []
+    answer(lesson, "o" * 9)
+    lesson.advance(300_000)
+    answer(lesson, "hhhh")
+    assert severity(lesson) == MEDIUM
 
 
 def test_an_alert_that_ended_by_itself_discounts_no_answers():

@@ -65,5 +65,5 @@ def test_it_holds_while_any_device_is_signed_in_for_one_lesson(stays):
     room.lead(paced_question_id=room.set.question_ids[0])
     room.wait(JUST_LED_MS)
     assert is_paced(room)
-    room.advance(1)
+    room.now_ms += 1  # also before the timer of the hold has fired
     assert not is_paced(room)
