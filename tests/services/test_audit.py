@@ -73,6 +73,18 @@ async def test_35_a_read_is_one_line_without_figures_and_refusals_share_one(
     }  # fmt: skip
 
 
+async def test_refusals_share_a_line_only_if_they_are_equal_and_of_one_second(tmp_path):
+    audit = AuditLog(tmp_path / "audit", FakeNode())
+    same = {"principal_id": "w1", "method": "m", "code": "PERMISSION_DENIED", "reason": "ROLE"}
+    for fields in (same, *(same | {name: "other"} for name in same), same):
+        audit.note(access_pb2.AuditEvent(**fields), refused=True)
+    await audit.write()
+    audit.note(access_pb2.AuditEvent(**same), refused=True)
+    page = await audit.page(access_pb2.ListAuditEventsRequest(), 100)
+    assert [event.count for event in page.events] == [2, 1, 1, 1, 1, 1]
+    await audit.close()
+
+
 async def test_a_change_names_its_log_entry(school: ServedPeer) -> None:
     change = classroom_pb2.ChangeClassroomRequest(classroom_id="5b", add_student_ids=["cem"])
     done = await school.classrooms.ChangeClassroom(change, **as_("pat"))

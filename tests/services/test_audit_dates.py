@@ -43,6 +43,14 @@ def test_lines_after_the_skip_move_to_their_true_day_once(folder):
     assert {path.stat().st_mode & 0o077 for path in folder.iterdir()} == {0}
 
 
+def test_a_later_correction_moves_the_lines_and_repeats_no_earlier_one(folder):
+    later = Shift(NOON_MS + 5, -DAY // 4, 9)
+    shift_files(folder, [BACK])
+    assert shift_files(folder, [BACK, later]) == [later]
+    assert shift_files(folder, [BACK, later]) == []
+    assert dates(folder) == TRUE_DATES | {"2026-09-22.jsonl": ["2026-09-22T06:00:00.000Z"]}
+
+
 @pytest.mark.parametrize("step", range(7))
 def test_a_peer_that_is_killed_at_any_step_finishes_later(folder, monkeypatch, step):
     steps = iter(range(step))

@@ -241,6 +241,20 @@ def test_no_filter_widens_a_list_or_a_watch(shop):
     assert [each.field for each in refusals] == ["parent_task_id", "parent_task_id", "task_id"]
 
 
+def test_a_watch_of_its_task_shows_no_other_of_that_type(shop):
+    wanted = {"task_id": shop.task_of("shop"), "task_type": "essay"}
+    foreign = shop.task_of("other")
+    with shop.caller("shop"):
+        first = shop.ask(watch_tasks={"filter": wanted}).watch_tasks
+    for task_id in (foreign, wanted["task_id"]):
+        shop.do(cancel_task={"task_id": task_id})
+    with shop.caller("shop"):
+        later = shop.ask(watch_tasks={"filter": wanted, "place": first.place}).watch_tasks
+    for found in (first, later):
+        shown = {at.task_id for each in found.messages for at in (each.task, *each.tasks)}
+        assert shown - {""} == {wanted["task_id"]}
+
+
 def test_a_task_belongs_to_its_caller_whatever_school_a_call_names(shop):
     for school_id in ("oak", "elm"):
         shop.do(put_school={"school_id": school_id})

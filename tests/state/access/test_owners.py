@@ -124,3 +124,16 @@ def test_after_a_restore_a_new_owner_has_a_number_in_the_new_range():
     school.do(put_principal={"principal_id": "w1", "role": WORKER})
     _, stored = map(PrincipalRecord.FromString, school.stored("principal"))
     assert stored.number == floor + school.machine.applied_index
+
+
+def test_a_child_of_a_flow_without_an_owner_is_not_the_workers_that_added_it():
+    school = School()
+    school.enqueue()
+    with_workers(school.secure())
+    with school.caller("w1"):
+        [flow] = school.claim(school.register("s"))
+        child = {"task_type": "part", "idempotency_key": "k"}
+        school.do(enqueue_child_tasks=school.held(flow, tasks=[child]))
+    [child] = school.ask(list_tasks={"parent_task_id": flow.task_id}).list_tasks.tasks
+    with school.caller("w2"):
+        school.do(cancel_task={"task_id": child.task_id})
