@@ -245,12 +245,12 @@ def test_a_watch_of_its_task_shows_no_other_of_that_type(shop):
     wanted = {"task_id": shop.task_of("shop"), "task_type": "essay"}
     foreign = shop.task_of("other")
     with shop.caller("shop"):
-        first = shop.ask(watch_tasks={"filter": wanted}).watch_tasks
+        first = shop.ask(watch_tasks={"filter": wanted, "limit": 9}).watch_tasks
     for task_id in (foreign, wanted["task_id"]):
         shop.do(cancel_task={"task_id": task_id})
     with shop.caller("shop"):
-        later = shop.ask(watch_tasks={"filter": wanted, "place": first.place}).watch_tasks
-    for found in (first, later):
+        later = shop.ask(watch_tasks={"filter": wanted, "limit": 9, "place": first.place})
+    for found in (first, later.watch_tasks):
         shown = {at.task_id for each in found.messages for at in (each.task, *each.tasks)}
         assert shown - {""} == {wanted["task_id"]}
 
