@@ -359,6 +359,15 @@ async def test_a_stream_sheds_a_call_on_arrival_by_its_own_deadline_unless_a_bro
         assert ("long" in peer.stored(), peer.stats.shed_on_arrival) == (True, 1)
 
 
+@in_virtual_time
+async def test_a_call_of_another_method_is_not_shed_even_if_its_bytes_look_like_metrics():
+    async with shedding_peer() as peer:
+        send, answers = peer.stream()
+        send(message_of(metrics_of("ana"), methods=["/gaia.task.v1.TaskService/Unknown"]))
+        await pass_time(6)
+        assert answers == [(0, 0, grpc.StatusCode.UNIMPLEMENTED.value[0])]
+
+
 @pytest.mark.parametrize(
     ("timeouts_ms", "after_s"),
     [([0], 5.5), ([60_000], 5.5), ([2_000], 1.7), ([4_000, 2_000], 1.7), ([2_000, 4_000], 1.7)],

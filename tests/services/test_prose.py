@@ -3,6 +3,7 @@
 from unicodedata import category
 
 import pytest
+from gaia.answer.v1 import answer_pb2
 from gaia.batch.v1 import batch_pb2
 from gaia.task.v1 import task_pb2
 
@@ -99,6 +100,9 @@ def test_no_prose_of_any_request_is_rejected():
         ("\0\x1b]0;t\x07\x9b", {"lines": True}, "??]0;t??"),
         ("\x1b\x1b[0m[2J", {"lines": True}, "?[2J"),
         ("0123456789", {"lines": True}, "0123456789"),
+        ("", {"lines": True}, ""),
+        ("\x1b[1;31m0123456789\x1b[0m", {"lines": True}, "0123456789"),
+        ("\x1b[0m" * 20 + "late", {"lines": True}, "?[0…"),
         ("💥" * 11, {"lines": True}, "💥" * 9 + "…"),
         ("head" + "-" * 1_000 + "cause", {"lines": True, "keeps_end": True}, "head…cause"),
     ],
@@ -110,6 +114,14 @@ def test_what_is_kept_of_a_text(sent, options, kept):
 def test_a_required_text_may_be_only_a_colour_code():
     VALIDATOR.check(request := task_pb2.PauseTaskTypeRequest(task_type="t", reason="\x1b[0m"))
     assert request.reason == "?"
+
+
+@pytest.mark.parametrize(
+    ("sent", "kept"), [("a\r\n\x1b[0m", "a\r\n\x1b[0m"), ("a\r\n\x1b[0m\0", "a\n?")]
+)
+def test_a_text_is_cleaned_only_if_it_breaks_its_rule(sent, kept):
+    violations_of(request := answer_pb2.PutQuestionRequest(hint=sent))
+    assert request.hint == kept
 
 
 @pytest.mark.parametrize("in_batch", [False, True])
