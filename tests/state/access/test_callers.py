@@ -7,6 +7,7 @@ from gaia.command.v1.command_pb2 import CommandResult
 from gaia_grpc.state.base.commands import CALLER_LEVEL
 from gaia_grpc.state.base.refusal import PERMISSION_DENIED
 from tests.state.access.school import WORKER, School
+from tests.state.answers.quiz import REGRADE, Quiz
 from tests.state.harness import command
 from tests.state.snapshot_checks import merged_calls, restored, whole
 
@@ -134,6 +135,19 @@ def test_an_ownerless_task_is_left_for_a_worker_to_adopt(shop):
     with shop.caller("w1"):
         shop.do(cancel_task={"task_id": shop.ownerless})
     assert shop.reach("shop", shop.ownerless) == NONE
+
+
+def test_a_task_that_a_timer_adds_does_not_go_to_the_caller_of_the_entry_before():
+    quiz = Quiz(("task.max_retries", "0"), ("task.claim_timeout", "1s"))
+    quiz.submit()
+    quiz.take()  # when this claim expires, the answer is given to a new task
+    quiz.secure().add("shop", ROLE_CALLER, task_types=["essay"])
+    with quiz.caller("shop"):
+        quiz.enqueue("essay")
+    quiz.advance(1_000)
+    [added] = quiz.ask(list_tasks={"task_type": REGRADE}).list_tasks.tasks
+    with quiz.caller("shop"):
+        assert quiz.query(get_task={"task_id": added.task_id}).refusal.reason == "NOT_FOUND"
 
 
 def test_children_at_any_depth_belong_to_the_caller_and_not_to_the_worker_that_added_them(shop):

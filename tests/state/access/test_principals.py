@@ -69,7 +69,7 @@ def test_a_principal_has_one_role_for_life() -> None:
     school.add("tablets", APP, classroom_ids=["6a", "5b", "5b"])
     school.do(put_principal={"principal_id": "tablets", "role": APP, "classroom_ids": ["6b"]})
     changed = principal(school, "tablets")
-    assert list(changed.classroom_ids) == ["6b"]
+    assert (changed.classroom_ids, changed.teacher_id) == (["6b"], "")
     assert len(changed.credentials) == 1
 
 
