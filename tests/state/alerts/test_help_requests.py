@@ -8,7 +8,8 @@ from gaia.lesson.v1 import lesson_pb2
 
 from gaia_grpc.state.base.commands import HELP_LEVEL, LATER_REQUESTS_LEVEL
 from gaia_grpc.state.detector.patterns import HELP_HOLDS_MS
-from tests.state.metrics.lessons import Lesson
+from tests.state.access.school import with_class
+from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.snapshot_checks import check_restored
 
 OPEN, RESOLVED = alert_pb2.ALERT_STATE_OPEN, alert_pb2.ALERT_STATE_RESOLVED
@@ -238,6 +239,21 @@ def test_a_visit_about_an_ended_request_leaves_a_later_one_open():
         (OPEN, 0),
         (RESOLVED, 1),
     ]
+
+
+def test_a_visit_answers_no_request_in_a_classroom_of_another_teacher():
+    school = with_class()
+    with school.caller("pat"):
+        school.do(
+            put_classroom={"classroom_id": "room-2", "teacher_ids": ["lee"], "student_ids": ["ana"]}
+        )
+        ask(school, classroom_id="room-2", app="typing")
+        ask(school, classroom_id=ROOM)
+    with school.caller("kim"):
+        school.do(record_intervention=VISIT)
+    with school.caller("pat"):
+        states = {alert.classroom_id: alert.state for alert in school.alerts()}
+    assert states == {"room-2": OPEN, ROOM: RESOLVED}
 
 
 def test_a_visit_acknowledges_the_alert_of_a_pattern_beside_a_later_request():

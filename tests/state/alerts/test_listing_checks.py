@@ -1,6 +1,9 @@
 """What counts as failing, and the checks by which a failing student leaves the list."""
 
+from itertools import pairwise
+
 import pytest
+from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.alerts import model
 from tests.state.alerts.answering import (
@@ -140,6 +143,45 @@ def test_right_answers_outweigh_no_pattern_while_most_answers_are_wrong():
     assert patterns(lesson) == {"prolonged_hesitation": MEDIUM}
 
 
+# --- a pattern and the alert of the rule
+
+
+def test_a_mild_pattern_does_not_lower_the_alert_that_it_takes_over():
+    lesson = known_app(*NO_RISK)
+    answer(lesson, "xxxxx", every_s=35)
+    answer(lesson, "p")
+    assert patterns(lesson) == {"prolonged_hesitation": HIGH}
+    assert "SEVERITY_LOWERED" not in lesson.changes()
+
+
+def test_an_alert_that_a_pattern_has_taken_over_lasts_as_long_as_that_pattern():
+    lesson = known_app(*NO_RISK)
+    answer(lesson, "hhhh")
+    wait(lesson, 100)
+    answer(lesson, "pooo")
+    wait(lesson, 110)
+    assert patterns(lesson) == {"prolonged_hesitation": LOW}
+    wait(lesson, 15)
+    assert standing(lesson) == []
+
+
+def test_a_pattern_takes_over_no_low_alert_of_the_risk():
+    lesson = known_app(("detector.low_enter", "0.002"), ("detector.low_exit", "0.001"))
+    answer(lesson, "ooox", every_s=70)
+    assert patterns(lesson) == {"struggle": LOW}
+    send_at_once(lesson, "xxxx")
+    assert "excessive_errors" in patterns(lesson)
+    assert len(standing(lesson)) == 2
+
+
+def test_a_failing_student_gets_the_alert_of_her_pattern_during_its_cooldown():
+    lesson = known_app(*NO_RISK)
+    answer(lesson, "xxxo")
+    wait(lesson, 130)
+    send_at_once(lesson, "xxx")
+    assert (len(lesson.alerts()), patterns(lesson)) == (2, {"repeated_errors": MEDIUM})
+
+
 # --- the way off the list
 
 
@@ -209,6 +251,22 @@ def test_the_risk_of_a_listed_alert_falls_too():
     (after,) = standing(lesson)
     assert after.severity >= MEDIUM
     assert after.confidence < before.confidence / 1.15
+
+
+@pytest.mark.parametrize("right", [0, 60])
+def test_a_change_of_the_risk_by_less_than_15_percent_or_one_point_is_no_event(right):
+    lesson = known_app(*NO_RISK, *NO_PATTERNS, ("alert.excessive_errors", "99"))
+    send_at_once(lesson, "o" * right)
+    lesson.publish([("error", 4 + 2 * right, lesson.now_ms - 99_000)])
+    answer(lesson, "xxxoxxxoooooooo", every_s=5)
+    listed = [each for each in events(lesson) if each.alert.severity >= MEDIUM]
+    steps = [
+        sorted((first.alert.confidence, second.alert.confidence))
+        for first, second in pairwise(listed)
+        if second.change == alert_pb2.ALERT_CHANGE_UPDATED
+    ]
+    assert steps
+    assert all(high >= 1.15 * low and high >= low + 0.01 for low, high in steps)
 
 
 @pytest.mark.parametrize(

@@ -37,6 +37,15 @@ def test_the_alert_of_a_lost_peer_names_its_disk_too_from_level_29():
     ]
 
 
+@pytest.mark.parametrize("level", [28, 29])
+def test_the_alert_of_a_lost_peer_keeps_its_text_when_it_ends(level):
+    lesson = Lesson(level=level)
+    for lost in (True, False):
+        lesson.do(report_peer={"node_id": "n2", "lost": lost})
+    opened, ended = lesson.events(kind=OPERATIONAL).events
+    assert ended.alert.explanation == opened.alert.explanation
+
+
 def test_a_failed_session_is_an_alert_until_it_registers_again() -> None:
     lesson = Lesson()
     lesson.register("w1")
