@@ -43,14 +43,12 @@ async def two_cells(
     file = folder / "cells.toml"
     file.write_text(f'[cells]\nnorth = "{NOWHERE}"\nsouth = "{NOWHERE}"', encoding="utf-8")
     settings = {**PATIENT, "metrics.window": "1h"}
-    quick = "import gaia_grpc.services.schools.directory as d; d.LOOK_EVERY_S = 0.05"
-    program = ("-c", f"{quick}; import runpy; runpy.run_module('gaia_grpc', run_name='__main__')")
     clusters = {
         name: Cluster(
             peers,
             settings=settings,
             secure=secure,
-            program=program,
+            program=("-m", "tests.support.cell_peer"),
             arguments=("--cell", name, "--cells", str(file)),
         )
         for name, peers in (("north", north_peers), ("south", 1))
