@@ -35,6 +35,7 @@ import pytest
 from gaia_grpc.services.registry import SERVICES
 from gaia_grpc.testing import Cluster
 from tests.cli.test_up import READY, free_base_port, up
+from tests.support.forked_commands import gaia_program
 from tests.support.pages import Example, examples, name_of, pages
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
@@ -68,6 +69,8 @@ class Reader:
     addresses: list[str]
     """In the order of `PORTS`."""
     credentials: str = ""
+    program: str = sys.executable
+    """`gaia` is in its folder."""
 
     def follow(self, name):
         of_page = examples(PAGES[name].read_text(encoding="utf-8"))
@@ -98,7 +101,8 @@ def test_the_first_pages_work_in_a_row_on_one_gaia_up(tmp_path):
 def test_examples_of_a_page_print_its_output(name: str, tmp_path: Path) -> None:
     with Cluster(peers=3, settings=PATIENT, secure=name in SECURE) as cluster:
         peer_addresses = [cluster.peer(each).peer_address for each in cluster.node_ids]
-        Reader(tmp_path, [*cluster.addresses, *peer_addresses], cluster.credentials).follow(name)
+        addresses = [*cluster.addresses, *peer_addresses]
+        Reader(tmp_path, addresses, cluster.credentials, gaia_program()).follow(name)
 
 
 def test_no_example_assumes_an_id_that_the_cluster_chooses():
@@ -145,7 +149,7 @@ def run(reader: Reader, example: Example) -> str:
     command = ["bash", "-c", f"{KEEP_VARIABLES}\n{code}"]
     if example.language == "python":
         command = [sys.executable, "-c", code]
-    programs = [Path(each).parent for each in (sys.executable, GRPCURL) if each]
+    programs = [Path(each).parent for each in (reader.program, sys.executable, GRPCURL) if each]
     options = {
         "cwd": folder,
         "env": {

@@ -20,6 +20,7 @@ from gaia.answer.v1 import answer_pb2
 from gaia_grpc.classroom.papers import TOPICS, write_papers
 from gaia_grpc.client import Client
 from gaia_grpc.testing.process import PORT_RANGE
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 from tests.support.worker_process import graded
 
@@ -88,7 +89,7 @@ def up(*arguments: str) -> Iterator[Running]:
 
 def gaia(cluster: str, *arguments: str) -> str:
     done = subprocess.run(
-        [sys.executable, "-m", "gaia_grpc", *arguments, "--cluster", cluster],
+        [gaia_program(), *arguments, "--cluster", cluster],
         capture_output=True,
         text=True,
         timeout=PATIENCE_S,
@@ -180,7 +181,7 @@ def test_a_secure_cluster_stays_secure(tmp_path: Path) -> None:
             assert f"export GAIA_CREDENTIALS={data / 'operator.json'}" in printed
             token = json.loads((data / "operator.json").read_text())["token"]
             assert re.search(rf"^operators  http://127.0.0.1:\d+/cluster#{token}$", printed, re.M)
-            command = [sys.executable, "-m", "gaia_grpc", "status", "--credentials"]
+            command = [gaia_program(), "status", "--credentials"]
             done = subprocess.run(
                 [*command, str(data / "operator.json")], capture_output=True, text=True, check=False
             )

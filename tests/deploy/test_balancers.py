@@ -4,7 +4,6 @@ import asyncio
 import json
 import re
 import subprocess
-import sys
 from contextlib import AsyncExitStack
 from itertools import count
 from pathlib import Path
@@ -16,6 +15,7 @@ from gaia_grpc.cli.connect import require_matching_tls
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client, Worker
 from gaia_grpc.testing import Cluster, InjuredCluster, free_ports, peer_environment
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST
 from tests.support.proxies import PROXIES, TRAEFIK, configure, running, running_proxy
@@ -35,7 +35,7 @@ CASES = [
 async def gaia(variables, *words):
     done = await asyncio.to_thread(
         subprocess.run,
-        [sys.executable, "-m", "gaia_grpc", *map(str, words), "--json"],
+        [gaia_program(), *map(str, words), "--json"],
         env=peer_environment(variables),
         capture_output=True,
         text=True,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import shutil
 import subprocess
-import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -19,6 +18,7 @@ from gaia.task.v1 import task_pb2, task_pb2_grpc
 from gaia_grpc.client import connect_blocking
 from gaia_grpc.testing import JetStreamCluster, PeerProcess, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
+from tests.support.forked_commands import gaia_program
 from tests.support.nats_cell import ask_nats
 from tests.support.patience import PATIENCE_S
 
@@ -35,7 +35,7 @@ def nats(tmp_path):
 
 def gaia(*arguments, code=0, **variables):
     done = subprocess.run(
-        [sys.executable, "-m", "gaia_grpc", *map(str, arguments)],
+        [gaia_program(), *map(str, arguments)],
         env=peer_environment(ALONE | variables),
         capture_output=True,
         text=True,

@@ -16,6 +16,7 @@ import pytest
 
 from gaia_grpc.testing import free_ports, peer_environment
 from gaia_grpc.testing.guard import GUARD
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
@@ -82,7 +83,7 @@ def gaia(machine: Machine, *arguments: str) -> subprocess.CompletedProcess[str]:
     """Runs a command as the operator."""
     file = machine.folder / "gaia-data" / "operator.json"
     return subprocess.run(
-        [sys.executable, "-m", "gaia_grpc", *arguments, "--credentials", str(file)],
+        [gaia_program(), *arguments, "--credentials", str(file)],
         env=peer_environment(),
         capture_output=True,
         text=True,
@@ -155,7 +156,7 @@ def test_a_lost_operator_gets_a_new_token_on_the_machine_of_a_peer(
     data = first.folder / "gaia-data"
     lost = json.loads((data / "operator.json").read_text())
     recovered = subprocess.run(
-        [sys.executable, "-m", "gaia_grpc", "access", "recover", "--name", "pat"],
+        [gaia_program(), "access", "recover", "--name", "pat"],
         cwd=first.folder,
         env=peer_environment(),
         capture_output=True,
@@ -177,7 +178,7 @@ def test_a_restored_cluster_has_a_new_ca_and_the_old_tokens(machines: list[Machi
     first.wait_for(r"gaia-join\.\S+")
     backup, data = second.folder / "backup", second.folder / "gaia-data"
     assert gaia(first, "backup", str(backup)).returncode == 0
-    restore = [sys.executable, "-m", "gaia_grpc", "restore", str(backup), "--data-dir", str(data)]
+    restore = [gaia_program(), "restore", str(backup), "--data-dir", str(data)]
     done = subprocess.run(
         [*restore, "--peer-listen", second.peer_address],
         env=peer_environment(),

@@ -6,7 +6,6 @@ import json
 import os
 import re
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -15,6 +14,7 @@ import pytest
 from gaia_grpc.client import Client, Worker
 from gaia_grpc.errors import NotFoundError, PermissionDeniedError, UnauthenticatedError
 from gaia_grpc.testing import Cluster, peer_environment
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
@@ -30,7 +30,7 @@ class Office:
     def gaia(self, *arguments: str, fails: bool = False) -> str:
         """Runs a command; returns what it prints."""
         done = subprocess.run(
-            [sys.executable, "-m", "gaia_grpc", *arguments],
+            [gaia_program(), *arguments],
             env={**peer_environment(self._variables), "PATH": os.environ["PATH"]},
             capture_output=True,
             text=True,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import shutil
 import subprocess
-import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -15,6 +14,7 @@ import pytest
 from gaia_grpc.client import Client
 from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
 from gaia_grpc.testing import Cluster, peer_environment
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
@@ -25,7 +25,7 @@ async def gaia(*arguments: str) -> str:
     while True:
         done = await asyncio.to_thread(
             subprocess.run,
-            [sys.executable, "-m", "gaia_grpc", "access", *arguments],
+            [gaia_program(), "access", *arguments],
             env=peer_environment(),
             capture_output=True,
             text=True,

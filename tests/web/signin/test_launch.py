@@ -7,7 +7,6 @@ import html
 import json
 import re
 import subprocess
-import sys
 import time
 from functools import partial
 from pathlib import Path
@@ -27,6 +26,7 @@ from gaia_grpc.rosters.writer import preview
 from gaia_grpc.testing import free_ports
 from tests.state.answers.sets import NUMBER, OPEN
 from tests.support.doors import PUBLISH, batch, fetch
+from tests.support.forked_commands import gaia_program
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import check_access
@@ -76,7 +76,7 @@ async def gaia_lms(school, *words):
     """Runs `gaia lms`, and returns what it has printed."""
     options = ["--credentials", school.doors.cluster.credentials]
     options += ["--pages", school.web.origin] if words[0] == "add" else []
-    command = [sys.executable, "-m", "gaia_grpc", "lms", *words, *options]
+    command = [gaia_program(), "lms", *words, *options]
     run = partial(subprocess.run, capture_output=True, text=True, timeout=PATIENCE_S, check=False)
     done = await asyncio.to_thread(run, command)
     return done.stdout.strip() if done.returncode == 0 else done.stderr
