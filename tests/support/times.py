@@ -14,7 +14,7 @@ import pytest
 
 FILE = ".cache/test/times.csv"
 SLOWEST = 30
-MIN_SAMPLED_S = 0.05
+MIN_SAMPLED_S = 0.3
 """Listing all processes takes longer than most tests. After a shorter test, the CPU time of other
 processes is left to a later test of the same file."""
 
