@@ -103,7 +103,7 @@ def assert_occurred(counts, *events):
 
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
-    counts = run("--first", "46", "--seeds", "3")
+    counts = run("--first", "46", "--seeds", "3" if os.environ.get("GAIA_LONG") else "2")
     drills = ("drill long_outage", "drill late_confirmation", "drill rollback")
     rare = ("stub lock", "SDK alert", "reused steps", "restores")
     assert_occurred(counts, *FREQUENT, *drills, *rare)
