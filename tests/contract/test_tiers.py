@@ -10,6 +10,8 @@ import pytest
 from tests.support.pages import ROOT
 from tests.support.patience import PATIENCE_S
 
+PYTEST = (sys.executable, "-m", "pytest", "-p", "tests.support.quick_run", "-rp")
+VARIABLES = {"PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
 TESTS = """
 import pytest
 def test_first(): pass
@@ -29,14 +31,34 @@ def test_repetition(): pass
 )
 def test_a_repetition_runs_only_in_make_long_or_by_name(tmp_path, argument, long, expected):
     (tmp_path / "test_some.py").write_text(TESTS)
-    variables = {"GAIA_LONG": long, "PYTHONPATH": str(ROOT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
     done = subprocess.run(
-        [sys.executable, "-m", "pytest", "-p", "tests.support.quick_run", "-rp", argument],
+        [*PYTEST, argument],
         cwd=tmp_path,
-        env=os.environ | variables,
+        env=os.environ | VARIABLES | {"GAIA_LONG": long},
         capture_output=True,
         text=True,
         timeout=PATIENCE_S,
         check=True,
     )
     assert re.findall(r"PASSED \S+::test_(\w+)", done.stdout) == expected
+
+
+@pytest.mark.slow
+def test_only_slow_leaves_out_the_quick_tests_of_its_folder_alone(tmp_path):
+    for folder in ("state", "states"):
+        (tmp_path / folder).mkdir()
+        (tmp_path / folder / f"test_{folder}.py").write_text(TESTS.replace("long", "slow"))
+    done = subprocess.run(
+        [*PYTEST, "--all", "--only-slow=state"],
+        cwd=tmp_path,
+        env=os.environ | VARIABLES,
+        capture_output=True,
+        text=True,
+        timeout=PATIENCE_S,
+        check=True,
+    )
+    assert re.findall(r"PASSED (\w+)/\S+::test_(\w+)", done.stdout) == [
+        ("state", "repetition"),
+        ("states", "first"),
+        ("states", "repetition"),
+    ]

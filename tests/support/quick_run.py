@@ -16,7 +16,7 @@ CI runs every kind of test, and `make long` adds these repetitions:
   on a slow link. `make long` runs every fault on both transports, and each language behind the load
   balancer and on the slow link.
 - Rolling upgrades: CI starts from the oldest and the newest release, `make long` from every one.
-- Chaos on JetStream: CI injects one fault of each class, `make long` every fault.
+- Chaos on JetStream: CI injects three faults, `make long` every fault.
 - Random and long-running tests: CI runs the first seeds and short durations. `make long` adds more
   seeds, minutes and days.
 """
@@ -43,6 +43,10 @@ LONGEST = (
     "tests/deploy/test_installed.py",
     "tests/year/",
     "tests/e2e/test_conformance.py",
+    "tests/web/sets/two_lessons/",
+    "tests/web/sets/test_lesson_pages.py",
+    "tests/web/signin/test_launch.py",
+    "tests/web/test_board.py",
 )
 """They start first, so that no process works alone at the end."""
 SCENARIOS = "tests/test_stub_scenarios.py"
@@ -89,6 +93,13 @@ def spread(positions, step):
 
 def pytest_addoption(parser):
     parser.addoption("--all", action="store_true", help="run the slow tests too")
+    parser.addoption(
+        "--only-slow",
+        action="append",
+        default=[],
+        metavar="FOLDER",
+        help="leave out the quick tests in this folder, because another run has them",
+    )
 
 
 def pytest_configure(config):
@@ -163,6 +174,12 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker(pytest.mark.slow)
     if is_quick(config):
         deselect(config, items, lambda item: item.get_closest_marker("slow"))
+    if folders := tuple(f"{each.rstrip('/')}/" for each in config.option.only_slow):
+        deselect(
+            config,
+            items,
+            lambda item: item.nodeid.startswith(folders) and not item.get_closest_marker("slow"),
+        )
     if not runs_repetitions(config):
         deselect(config, items, lambda item: item.get_closest_marker("long"))
 
