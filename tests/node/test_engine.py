@@ -37,6 +37,8 @@ from tests.support.local_cluster import (
     until,
 )
 from tests.support.patience import PATIENCE_S
+from tests.support.virtual_cluster import pass_time, virtual_cluster
+from tests.support.virtual_time import in_virtual_time
 
 HOUR_MS = 3_600_000
 
@@ -375,3 +377,15 @@ def test_a_peer_yields_its_core_only_before_entries_that_can_wait(
         Engine._apply(SimpleNamespace(core=SimpleNamespace(role=role), applier=applier))
     assert sched_yield.called == yields
     applier.run.assert_called_once_with(one_entry=yields)
+
+
+@in_virtual_time
+async def test_writes_that_arrive_during_a_round_share_the_next_entry(tmp_path):
+    async with virtual_cluster(tmp_path) as cluster:
+        cluster.disks["n2"].write_s = cluster.disks["n3"].write_s = 0.1
+        writes = []
+        for _ in range(4):
+            writes.append(asyncio.create_task(cluster.write()))
+            await pass_time(0.001)
+        first, *later = [each.index for each in await asyncio.gather(*writes)]
+        assert later == [first + 1] * 3

@@ -230,3 +230,16 @@ async def test_a_member_that_is_added_again_must_catch_up_again(tmp_path, case):
         await add_learner(cluster, "n4")
         cluster.hang()
         await time_until(lambda: "n4" in cluster.voters())
+
+
+@in_virtual_time
+async def test_a_promotion_that_is_never_committed_logs_no_error(tmp_path):
+    errors = collect_loop_errors()
+    async with virtual_cluster(tmp_path) as cluster:
+        with no_promotions():
+            await add_learner(cluster, "n4")
+        cluster.hang("n2", "n3")
+        await time_until(lambda: "n4" in cluster.voters())
+    await pass_time(0)
+    gc.collect()
+    assert errors == []
