@@ -17,6 +17,7 @@ from importlib import import_module
 
 from gaia_grpc.cli.commands import make_program
 from gaia_grpc.cli.main import main
+from gaia_grpc.errors import ConfigError
 
 
 def end_with_client(connection):
@@ -56,7 +57,7 @@ if __name__ == "__main__":
     listener = socket.socket(fileno=int(sys.argv[1]))
     make_program()
     for module in ("gaia_grpc.client", "uvloop", "gaia_grpc.http2.channel"):
-        with suppress(ImportError):  # the last two need an extra
+        with suppress(ImportError, ConfigError):  # the last two need an extra
             import_module(module)
     gc.freeze()
     while sys.stdin not in select.select([sys.stdin, listener], [], [])[0]:
