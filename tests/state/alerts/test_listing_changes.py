@@ -57,6 +57,16 @@ def test_before_the_rule_a_subscriber_gets_only_events_of_its_severity():
     assert {each.alert.severity for each in events(lesson, min_severity=HIGH)} == {HIGH}
 
 
+def test_before_the_rule_an_alert_that_the_risk_has_held_is_dated_to_the_end_of_its_pattern():
+    lesson = known_app(level=UNWEIGHED_LEVEL)
+    answer(lesson, "xh" * 10, every_s=4)
+    last_ms = lesson.now_ms
+    wait(lesson, 200)
+    assert standing(lesson)
+    wait(lesson, 300)
+    assert 0 < lesson.alerts()[0].resolved_at_ms - last_ms <= 120_000
+
+
 def test_no_need_from_before_the_rule_does_not_discount_earlier_answers():
     lesson = known_app(*NO_RISK, level=UNWEIGHED_LEVEL)
     answer(lesson, "xxx")

@@ -241,6 +241,22 @@ def test_a_fallen_alert_rises_again_with_its_pattern():
     assert severity(lesson) == CRITICAL
 
 
+def test_a_pattern_that_goes_on_keeps_the_severity_of_a_listed_alert():
+    lesson = known_app(*NO_RISK)
+    answer(lesson, "x" * 8)
+    answer(lesson, "xxo" * 5, every_s=10)
+    assert severity(lesson) == CRITICAL
+    assert "SEVERITY_LOWERED" not in lesson.changes()
+
+
+def test_without_the_rule_an_alert_that_the_risk_holds_keeps_the_severity_of_its_pattern():
+    never_high = ("detector.high_after", "1h"), ("detector.critical_after", "1h")
+    lesson = known_app(*never_high, ("alert.weigh_answers", "off"))
+    answer(lesson, "xh" * 10, every_s=4)
+    wait(lesson, 200)
+    assert severity(lesson) == CRITICAL
+
+
 def test_the_risk_of_a_listed_alert_falls_too():
     lesson = known_app(*NO_RISK)
     answer(lesson, "h" * 9 + "x" * 5)

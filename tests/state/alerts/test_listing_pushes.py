@@ -89,6 +89,24 @@ def test_a_medium_alert_is_pushed_once_when_its_risk_has_become_high():
     assert (severity(lesson), pushes(lesson)) == (MEDIUM, [MEDIUM])
 
 
+def test_a_run_with_a_high_risk_is_pushed_once_the_app_is_known(monkeypatch):
+    monkeypatch.setattr(model, "PRIOR_OUTCOMES", 0)
+    lesson = known_app()
+    send_at_once(lesson, "xh" * 10)
+    assert standing(lesson)[0].confidence > 0.2
+    assert pushes(lesson) == [HIGH]
+
+
+def test_without_the_rule_a_high_risk_is_pushed_again_within_the_hour():
+    slow = [(f"detector.{name}_after", "1h") for name in ("medium", "high", "critical")]
+    lesson = known_app(*slow, ("alert.weigh_answers", "off"))
+    answer(lesson, "xxxxx")
+    lesson.advance(600_000)
+    send_at_once(lesson, "xxxxx" + "h" * 30)
+    assert standing(lesson)[0].confidence > 0.3
+    assert pushes(lesson) == [HIGH, HIGH]
+
+
 def test_a_request_for_help_is_pushed_at_any_risk_and_uses_up_no_push(monkeypatch):
     monkeypatch.setattr(model, "PRIOR_OUTCOMES", 0)
     lesson = known_app(*NO_RISK)
