@@ -161,3 +161,20 @@ def test_an_alert_does_not_take_its_figures_to_another_classroom(level, followed
     [closed] = school.alerts(classroom_id=ROOM)
     assert closed.resolved_at_ms
     assert (OTHER in closed.resolution_note) == bool(followed)
+
+
+def test_a_teacher_answers_no_alert_that_her_student_has_in_another_class():
+    school = shared_student()
+    school.errors(*FIVE, classroom_id=OTHER)
+    [alert] = school.alerts()
+    with school.caller("kim"):
+        body = {"alert_id": alert.alert_id, "student_id": "ana", "kind": "help"}
+        assert school.refuse(record_intervention=body).kind == NOT_FOUND
+    assert visit(school, "lee", alert_id=alert.alert_id).intervention.classroom_id == OTHER
+
+
+def test_an_operator_who_names_no_school_files_an_intervention_in_no_classroom():
+    school = with_class()
+    school.do(put_school={"school_id": "oak"})
+    school.do(put_classroom={"classroom_id": "oak-5b", "student_ids": ["ana"]}, school_id="oak")
+    assert visit(school, "pat", teacher_id="kim").intervention.classroom_id == ""
