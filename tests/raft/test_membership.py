@@ -107,6 +107,15 @@ def test_a_snapshot_with_another_configuration_is_refused() -> None:
         held.compacted(SnapshotMeta(Index(2), Term(1), b"n2"))
 
 
+def test_an_own_snapshot_frees_the_configurations_before_it() -> None:
+    held = build()
+    held.appended([config_entry(1), config_entry(2), config_entry(3)])
+    held.compacted(SnapshotMeta(Index(2), Term(1), b"n2"))
+    assert (held.before.data, held.in_force.data) == (b"n2", b"n3")
+    with pytest.raises(InvariantError, match="not known any more"):
+        held.at(Index(1))
+
+
 def test_what_was_in_force_before_a_snapshot_is_not_known() -> None:
     held = build(Restored(HardState(), (), SnapshotMeta(Index(5), Term(1), b"n4")))
     assert held.at(Index(5)).data == b"n4"

@@ -203,10 +203,13 @@ class Peer:
 
     def settle(self) -> None:
         """Carries out effects until all are done and everything is on disk."""
-        while self.node.has_effects or self.pending:
+        for _ in range(100):
+            if not self.node.has_effects and not self.pending:
+                return
             self.take()
             while self.pending:
                 self.persist()
+        raise AssertionError(f"{self.node_id} does not come to rest")
 
 
 class Cluster:
