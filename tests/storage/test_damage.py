@@ -141,12 +141,6 @@ def flips(data: bytes, step: int) -> Iterator[tuple[int, bytes]]:
         yield position, bytes(changed)
 
 
-def journal_flips(image) -> Iterator[tuple[int, bytes]]:
-    """Yields every fifth flip, and in `make long` all."""
-    step = 1 if os.environ.get("GAIA_LONG") else 5
-    return islice(flips(image.files[JOURNAL], 211), 0, None, step)
-
-
 def test_undamaged_images_restore_everything(directory: Path) -> None:
     for clean in (True, False):
         image = make_image(directory / f"{clean}", clean=clean)
@@ -178,8 +172,8 @@ def test_flips_in_a_database_at_rest(directory: Path, mark: bool) -> None:
 def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
     """Acknowledged commits follow each damaged frame, except those of the last commit."""
     image = make_image(directory / "n1", clean=False)
-    refused = 0
-    for position, data in journal_flips(image):
+    refused, step = 0, 1 if os.environ.get("GAIA_LONG") else 5
+    for position, data in islice(flips(image.files[JOURNAL], 211), 0, None, step):
         image.put(directory / "copy", {JOURNAL: data})
         got = outcome(directory / "copy", image)
         assert got in (None, image.commits[-1]), f"silently different at byte {position}"
@@ -192,7 +186,7 @@ def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
 def test_flips_in_the_journal_after_a_power_loss(directory: Path) -> None:
     """Without the mark only the last commit is in doubt."""
     image = make_image(directory / "n1", clean=False)
-    for position, data in journal_flips(image):
+    for position, data in flips(image.files[JOURNAL], 211):
         image.put(directory / "copy", {JOURNAL: data, MARK_NAME: None})
         got = outcome(directory / "copy", image)
         assert got in (None, *image.commits[-2:]), f"acknowledged commits lost at byte {position}"
