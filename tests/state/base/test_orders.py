@@ -8,6 +8,7 @@ import pytest
 from gaia_grpc.state.base import sorted_keys
 from gaia_grpc.state.base.idle_order import IdleOrder
 from gaia_grpc.state.base.sorted_keys import SortedKeys
+from tests.state.lines import counted_lines
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -97,3 +98,14 @@ def test_keys_that_arrive_in_order_or_against_it_fill_bounded_blocks(monkeypatch
         assert list(keys) == sorted(arrivals[count:])
         keys.remove(key)
     assert keys.first() is None
+
+
+def test_a_use_in_the_order_of_time_looks_at_no_other_key():
+    counts = []
+    for size in (3, 300):
+        order = IdleOrder((key, key) for key in range(size))
+        with counted_lines() as lines:
+            for key in range(3):
+                order.use(key, 1_000)
+        counts.append(lines.count)
+    assert counts[0] == counts[1]

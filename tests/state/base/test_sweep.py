@@ -135,3 +135,12 @@ def test_a_sweep_that_reaches_its_limit_goes_on_in_order_without_waiting_a_secon
     log = Swept(a=1, b=1, c=1, d=2)
     log.sweep.begin_check(1)
     assert log.run_out() == [("a", 1), ("b", 1), ("c", (1_000 + CATCH_UP_MS) / 1_000), ("d", 2)]
+
+
+def test_neither_a_check_nor_a_shortening_of_nothing_moves_the_next_sweep():
+    """Its time is in snapshots, which the peers of two versions compare."""
+    log = Swept(a=8)
+    log.sweep.begin_check()
+    log.sweep.check(1, lambda item: False)
+    log.sweep.shorten(START_MS + 5_000)
+    assert (log.left(), log.machine.next_due_ms()) == ([], START_MS + 8_000)
