@@ -12,6 +12,7 @@ from typing import Any
 
 import gaia
 
+from gaia_grpc.common.failure_causes import ID_DIGITS
 from tests.compat.calls import Peer
 from tests.compat.interface import GIFT, SET_FILE, TABLE, TABLE_FILE
 from tests.compat.workload_homework import DUE_AFTER_MS
@@ -26,7 +27,7 @@ PAGES = (
     "/signin /signin/offered /signin/start /signin/done /xapi/about /lti/keys /lti/launch.js "
     "/lti/login?iss=https://moodle.oak.example&client_id=Xy12&login_hint=7 /lti/launch "
     "/join /sets/lab-2 /sets/lab-2/s-000000000007 /edit/lab-2 /projector/lab-2 /names /names/lab-2 "
-    "/results/home-2 /links/home-2 "
+    "/results/home-2 /links/home-2 /static/board/page.js "
     f"/lti/board /lti/preview /lti/register/{UNUSED_SECRET} /lti/register/unknown "
     f"/lti/login?iss={LMS_SITE}&client_id=sakai&login_hint=7 "
     f"/lti/login?iss={LMS_SITE}&client_id=unknown&login_hint=7"
@@ -122,6 +123,8 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
     past = peer.ask("AnswerService/ListSets", home)["sets"][0]
     first_set = peer.ask("AnswerService/ListSets", lab)["sets"][0]
     ice, first_question_id = {"set_id": first_set["set_id"], **lab}, first_set["question_ids"][0]
+    delayed = peer.ask("TaskService/ListTasks", {"task_type": "delayed"})["tasks"][0]
+    signal = peer.ask("TaskService/ListTasks", {"idempotency_key": "verdict//signal"})["tasks"][0]
     topics = {
         "set": ice,
         "projector": {"address": "https://gaia.oak.example", **ice},
@@ -140,7 +143,7 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
     question = {"question_id": "new", **room}
     actions = {
         "acknowledge": alert,
-        "snooze": {"seconds": 60, **alert},
+        "snooze": {"seconds": 60, "answers_until_ms": 1, **alert},
         "resolve": alert,
         "intervene": {"kind": "help", "student_id": "child-21", "note": "again", **teacher},
         "put_seats": {"student_ids": ["child-21", "", "child-20"], "turned": True, **room},
@@ -176,6 +179,9 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
         "put_own_class": {"name": "Choir", "add_names": ["Ana"], **teacher},
         "delete_own_class": {"classroom_id": own_classes(peer)[0]},
         "requeue": {"task_type": "dead", "error": "Busy"},
+        "cancel": {"task_id": delayed["task_id"], "reason": "no school today"},
+        "pause": {"task_type": "delayed", "reason": "holidays"},
+        "resume": {"task_type": "delayed"},
         "transfer": {"node_id": "n1"},
     }
     other_forms = [
@@ -183,12 +189,21 @@ def messages(peer: Peer) -> list[dict[str, Any]]:
         ("export_set", {"numbers": True, "semicolons": True, "decimal_comma": True, **ice}),
         ("export_set", {"in_parts": True, **ice}),
         ("read_set", {"name": TABLE_FILE, "data": _encoded(TABLE), "header": True}),
+        ("requeue", {"task_type": "dead", "cause": "0" * ID_DIGITS}),
+    ]
+    other_topics = [
+        ("set", {"set_id": past["set_id"], **home}),
+        ("task", {"task_id": signal["parent_task_id"]}),
+        ("tasks", {"parent_task_id": signal["parent_task_id"], "newest_first": True}),
+        ("tasks", {"idempotency_key": "key-2", "after_task_id": "t-000000000001"}),
     ]
     return [
-        *({"type": "subscribe", "topic": name, **fields} for name, fields in topics.items()),
-        {"type": "subscribe", "topic": "set", "set_id": past["set_id"], **home},
         *(
-            {"type": "act", "do": name, "request_id": name, **more}
-            for name, more in (*other_forms, *actions.items())
+            {"type": "subscribe", "topic": name, **fields}
+            for name, fields in (*topics.items(), *other_topics)
+        ),
+        *(
+            {"type": "act", "do": name, "request_id": f"{name}-{number}", **more}
+            for number, (name, more) in enumerate((*other_forms, *actions.items()))
         ),
     ]

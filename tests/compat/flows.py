@@ -25,8 +25,8 @@ HANGING_IN_EACH_RUN = 5
 
 
 @asynccontextmanager
-async def working(cluster, provider, app=released_flows.app):
-    async with asyncio.timeout(2 * PATIENCE_S), cluster.client() as client:
+async def working(cluster, provider, app=released_flows.app, **options):
+    async with asyncio.timeout(2 * PATIENCE_S), cluster.client(**options) as client:
         worker = Worker(client, name="flows", concurrency=20, grace=0.1)
         await app.register(worker)
         with mock.patch.object(released_flows, "provider", provider):

@@ -13,9 +13,9 @@
     cell.tar.xz     s1                 the store of a NATS server with one cell
                     answers.json
 
-and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `open_alerts.py`, `doors.py` and
-`machine.py` add. Each CA lasts a century. Peers that open a record get the clock of its end,
-`wall_ms` in its answers.
+and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `waits.py`, `open_alerts.py`,
+`listing.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers that open a record get
+the clock of its end, `wall_ms` in its answers.
 
 A record contains:
 
@@ -27,6 +27,7 @@ A record contains:
 - headers, tracebacks, a queue that has evicted, and waiting flows of `released_flows.py`, with the
   results that the release gave them;
 - open alerts of each pattern, and waiting flows that have caught errors;
+- sleeping flows, early signals, the callers who own them, and alerts whose severity has fallen;
 - a machine set up by `gaia init`, and the release's code.
 
 Older records omit features that their release did not have. No record contains a complete exchange
@@ -48,7 +49,7 @@ To record a release:
 3. Run these commands on Linux, in a checkout of the release with its own .venv, and commit the new
    files:
 
-    python -m tests.compat.record 0.8.0     # the version; takes some minutes, and writes about 3 MB
+    python -m tests.compat.record 0.9.0     # the version; takes some minutes, and writes about 3 MB
     make proto-image                        # the contracts that `buf breaking` compares with
 
 4. Add the hashes of changed systemd units to `RELEASED_UNITS` in gaia_grpc/cli/init/adoption.py.
@@ -65,7 +66,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -74,7 +75,7 @@ from gaia_grpc import __version__
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
-from tests.compat import fallbacks, flows, open_alerts
+from tests.compat import fallbacks, flows, listing, open_alerts, waits
 from tests.compat.calls import Peer
 from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
@@ -88,9 +89,13 @@ from tests.compat.workload_homework import Homework
 from tests.compat.workload_queue import Queue
 from tests.compat.workload_roles import Roles, copy_with_token
 from tests.compat.workload_sets import Sets
+from tests.support.patience import PATIENCE_S
 
 CELL = "north"
 ONE_SERVER = {"GAIA_STREAM_COPIES": "1"}
+KEEP_LOGS = shifted_clock(0) | {"KEEPS_ITS_LOG": "1"}
+"""For the peers of a workload that deletes tasks. Otherwise its second run would stay in their logs
+only on a fast machine."""
 PRINCIPALS = {
     "pat": "--role operator",
     "kim": "--role teacher --teacher teacher-3 --label laptop",
@@ -103,6 +108,7 @@ PRINCIPALS = {
     "expired": "--role reader --expires 1s",
     "all-apps": "--role app --all-classrooms",
     "door": "--role door --prefix moodle: --prefix opal:",
+    "shop": "--role caller --task-type review --task-type remind",
 }
 """The options of `gaia access add` for each name."""
 SECURE_OUTPUTS = ("access list", "access list kim", "audit --since 36500d", "lms list")
@@ -130,21 +136,28 @@ def record(folder: Path) -> None:
         "skips": fill_skips,
         "flows": fill_flows,
         "fallbacks": fill_fallbacks,
+        "waits": fill_waits,
         "alerts": fill_alerts,
+        "listing": fill_listing,
     }
     for name, fill in parts.items():
-        with tempfile.TemporaryDirectory(prefix="gaia-record-") as kept:
-            answers = fill(Path(kept))
-            place = folder if name == "stored" else Path(kept)
-            (place / "answers.json").write_text(as_text(answers), encoding="utf-8")
-            pack(Path(kept), folder / f"{name}.tar.xz")
-            stored = Stored(folder.name, Path(kept), answers)
-            if name == "stored":
-                write(folder, stored.clock)
-            if name == "secure":
-                record_doors(stored, folder / "doors.tar.xz")
+        record_part(folder, name, fill)
     record_machine(folder / "machine.tar.xz")
     check_for_paths(folder)
+
+
+def record_part(folder: Path, name: str, fill: Callable[[Path], dict[str, Any]]) -> None:
+    """Writes one archive, and the files that are made from its data."""
+    with tempfile.TemporaryDirectory(prefix="gaia-record-") as kept:
+        answers = fill(Path(kept))
+        place = folder if name == "stored" else Path(kept)
+        (place / "answers.json").write_text(as_text(answers), encoding="utf-8")
+        pack(Path(kept), folder / f"{name}.tar.xz")
+        stored = Stored(folder.name, Path(kept), answers)
+        if name == "stored":
+            write(folder, stored.clock)
+        if name == "secure":
+            record_doors(stored, folder / "doors.tar.xz")
 
 
 def check_for_paths(folder: Path) -> None:
@@ -158,7 +171,7 @@ def check_for_paths(folder: Path) -> None:
 
 def fill_open(kept: Path) -> dict[str, Any]:
     """Stores an open cluster, its backup and a spool; returns the answers."""
-    with Cluster(len(PEERS)) as cluster:
+    with Cluster(len(PEERS), environment=KEEP_LOGS) as cluster:
         answers = work_and_ask(cluster, kept / "school.backup")
         keep_directories(cluster, kept)
     asyncio.run(fill_spool(kept / "spool"))
@@ -169,7 +182,7 @@ def fill_secure(kept: Path) -> dict[str, Any]:
     """Stores a secure cluster, its principals' files and a sealed backup; returns the answers."""
     pages = MetricsPages(PEERS)
     cluster = Cluster(len(PEERS), secure=True, environment_of=pages.variables)
-    files, passphrase = kept / "files", kept / "passphrase.txt"
+    files = kept / "files"
     with lasting_certificates(), cluster:
         with Peer(cluster.address("n1"), cluster.credentials) as peer:
             roles = Roles(cluster, peer, files)
@@ -190,8 +203,7 @@ def fill_secure(kept: Path) -> dict[str, Any]:
             with Peer(cluster.address("n1"), files / "kim.json") as teacher:
                 teacher.ask("AlertService/ListAlerts", {"filter": {"classroom_id": "5b oak-1"}})
             sign_in(cluster, files)
-            passphrase.write_text("a passphrase for tests\n", encoding="utf-8")
-            gaia(cluster, "backup", kept / "sealed.backup", "--passphrase-file", passphrase)
+            gaia(cluster, "backup", kept / "sealed.backup", *write_passphrase(kept))
             answers = summary(cluster, questions(peer, secure=True))
             answers["rights"] = rights
             answers["principals"] = peer.ask("AccessService/ListPrincipals", {})["principals"]
@@ -200,6 +212,12 @@ def fill_secure(kept: Path) -> dict[str, Any]:
         answers["series"] = pages.series()
         keep_directories(cluster, kept)
     return answers
+
+
+def write_passphrase(kept: Path) -> tuple[str, Path]:
+    """Returns the option that seals a backup with it."""
+    (kept / "passphrase.txt").write_text("a passphrase for tests\n", encoding="utf-8")
+    return "--passphrase-file", kept / "passphrase.txt"
 
 
 def sign_in(cluster: Cluster, files: Path) -> None:
@@ -246,7 +264,7 @@ def fill_skips(kept: Path) -> dict[str, Any]:
 
 def fill_flows(kept: Path) -> dict[str, Any]:
     """Stores a peer with waiting flows, and its backup; returns the answers."""
-    with Cluster(1) as cluster:
+    with Cluster(1, environment=KEEP_LOGS) as cluster:
         with Peer(cluster.address("n1")) as peer:
             answers = {
                 "paid_calls": flows.leave_flows_waiting(cluster, peer),
@@ -260,7 +278,7 @@ def fill_flows(kept: Path) -> dict[str, Any]:
 
 def fill_fallbacks(kept: Path) -> dict[str, Any]:
     """Stores a peer with flows that have caught errors, and its backup; returns the answers."""
-    with Cluster(1) as cluster:
+    with Cluster(1, environment=KEEP_LOGS) as cluster:
         with Peer(cluster.address("n1")) as peer:
             answers = {
                 "paid_calls": fallbacks.leave_flows_waiting(cluster, peer),
@@ -269,6 +287,24 @@ def fill_fallbacks(kept: Path) -> dict[str, Any]:
             }
         keep_directory_and_backup(cluster, kept, "fallbacks.backup")
         return answers | {"finished": asyncio.run(fallbacks.finish_flows(cluster))}
+
+
+def fill_waits(kept: Path) -> dict[str, Any]:
+    """Stores a secure peer with sleeping flows, and its sealed backup; returns the answers."""
+    with lasting_certificates(), Cluster(1, secure=True) as cluster:
+        (kept / "files").mkdir(mode=0o700)
+        shutil.copy(cluster.credentials, kept / "files")
+        of_callers = waits.CallersFlows(cluster, kept / "files")
+        with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            answers = {
+                "paid_calls": of_callers.leave_waiting(peer),
+                "ids": of_callers.ids,
+                "rights": of_callers.rights(peer),
+                "open_waits": waits.open_waits(peer),
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
+        return answers | {"finished": of_callers.finish(shift_ms=0)}
 
 
 def fill_alerts(kept: Path) -> dict[str, Any]:
@@ -286,12 +322,29 @@ def fill_alerts(kept: Path) -> dict[str, Any]:
     return answers
 
 
-def keep_directory_and_backup(cluster: Cluster, kept: Path, name: str) -> None:
+def fill_listing(kept: Path) -> dict[str, Any]:
+    """Stores a peer with alerts whose severity has fallen, and its backup; returns the answers."""
+    with Cluster(1) as cluster:
+        with Peer(cluster.address("n1")) as peer:
+            listing.let_severities_fall(peer)
+            # Only past events stay as they are: the risk of a listed alert follows the clock.
+            filters = ({"kind": "ALERT_KIND_STUDENT"}, {"min_severity": "SEVERITY_MEDIUM"})
+            answers = {
+                "standing": [listing.standing(peer, run) for run in listing.RUNS],
+                **summary(cluster, [ask_for_events(peer, each) for each in filters]),
+            }
+        keep_directory_and_backup(cluster, kept, "listing.backup")
+    return answers
+
+
+def keep_directory_and_backup(
+    cluster: Cluster, kept: Path, name: str, *options: str | Path
+) -> None:
     """Kills the only peer, copies its directory, and starts it again."""
     cluster.kill("n1")
     shutil.copytree(cluster.peer("n1").data_dir, kept / "peers" / "n1")
-    cluster.restart("n1")
-    gaia(cluster, "backup", kept / name)  # only now, since it takes a snapshot
+    cluster.restart("n1", timeout=PATIENCE_S)
+    gaia(cluster, "backup", kept / name, *options)  # only now, since it takes a snapshot
 
 
 def keep_directories(cluster: Cluster, kept: Path) -> None:
@@ -402,6 +455,8 @@ def questions(peer: Peer, *, secure: bool = False) -> list[dict[str, Any]]:
     ask("TaskService/ListTaskPolicies")
     ask("TaskService/ListLimits")
     ask("TaskService/ListBudgets")
+    ask("TaskService/ListTasks", idempotency_key="key-2")
+    ask("TaskService/ListTasks", newest_first=True, after_task_id="t-000000000004")
     for task in peer.ask("TaskService/ListTasks", {"page_size": 1000})["tasks"]:
         ask("TaskService/GetTask", task_id=task["task_id"])
         if task["task_type"] == "pending":
@@ -410,6 +465,7 @@ def questions(peer: Peer, *, secure: bool = False) -> list[dict[str, Any]]:
         lesson = {"timeline_id": f"lesson-{number}"}
         room = {"classroom_id": f"room-{number}", **lesson}
         ask("MetricsService/ListAggregates", **room)
+        ask("MetricsService/ListAggregates", with_answers=True, **room)
         ask("MetricsService/ListDetectorInputs", start_ms=LESSON_START_MS, **room)
         pupil = {"student_id": f"pupil-{number}0", "app_name": "typing"}
         ask("MetricsService/GetHistory", **pupil, **lesson)
@@ -437,6 +493,10 @@ def ask_for_alerts(peer: Peer, asked: list[dict[str, Any]], chosen: dict[str, An
     """Asks for alerts as they are now, and for every event of them."""
     method, request = "AlertService/ListAlerts", {"filter": chosen, "page_size": 1000}
     asked.append({"method": method, "request": request, "answers": [peer.ask(method, request)]})
+    asked.append(ask_for_events(peer, chosen))
+
+
+def ask_for_events(peer: Peer, chosen: dict[str, Any]) -> dict[str, Any]:
     method = "AlertService/SubscribeAlerts"
     request = {"filter": chosen, "after_sequence": 0, "progress_interval_ms": 1000}
     # An answer without an event tells how far the stream has come: 0 at first, all at the end.
@@ -446,7 +506,7 @@ def ask_for_alerts(peer: Peer, asked: list[dict[str, Any]], chosen: dict[str, An
         most=10_000,
         until=lambda answer: answer["event"] is None and answer["through_sequence"] > 0,
     )
-    asked.append({"method": method, "request": request, "answers": events})
+    return {"method": method, "request": request, "answers": events}
 
 
 async def fill_spool(directory: Path) -> None:

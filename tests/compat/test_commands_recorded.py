@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
+import pytest
 from gaia.command.v1.command_pb2 import Command
 
 from gaia_grpc.raft.types import EntryKind
@@ -61,3 +62,19 @@ def test_the_newest_record_has_every_kind_of_command(tmp_path):
     level = level_of(read_json(HERE / NEWEST / "answers.json"))
     kinds = {each.name for each in Command.DESCRIPTOR.oneofs_by_name["body"].fields}
     assert {each for each in kinds if COMMANDS[each].level <= level} - OF_PEERS - found == set()
+
+
+@pytest.mark.parametrize(
+    ("archive", "kinds"),
+    [
+        ("stored", {"register_session", "put_classroom", "delete_student_data"}),
+        ("flows", {"register_session", "bulk_update_tasks", "enqueue_child_tasks"}),
+        ("fallbacks", {"put_budget", "bulk_update_tasks", "enqueue_child_tasks"}),
+        ("waits", {"put_principal", "add_wait", "send_signal", "cancel_child_tasks"}),
+        ("alerts", {"put_classroom", "publish_metrics"}),
+        ("listing", {"put_classroom", "publish_metrics", "resolve_alert"}),
+    ],
+)
+def test_no_late_snapshot_has_emptied_a_log_of_the_newest_record(archive, kinds, tmp_path):
+    commands = applied_again(Stored.unpack(NEWEST, f"{archive}.tar.xz", tmp_path))
+    assert kinds - {each.WhichOneof("body") for each in commands} == set()

@@ -6,9 +6,7 @@ Today's version may have more of each, and nothing less.
 from __future__ import annotations
 
 import copy
-import json
 from collections.abc import Callable, Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -20,9 +18,8 @@ from gaia_grpc.state.base.setting_table import ORDERED_PAIRS
 from gaia_grpc.state.base.settings import BY_NAME, parse_setting
 from tests.compat.calls import differences
 from tests.compat.interface import commands, load, service_config
-from tests.compat.releases import WITH_DEVICES
+from tests.compat.releases import HERE, WITH_DEVICES, read_json, releases_with
 
-RELEASES = sorted(Path(__file__).parent.glob("*/interface.json"))
 WITH_SHORT_DEADLINES = ("0.5.0", "0.6.0", "0.7.0", "0.8.0")
 WIDTH = {"int": 0, "float": 1, "Path": 2, "str": 2}
 """A type of a higher number takes every value of a lower one."""
@@ -30,9 +27,9 @@ WIDTH = {"int": 0, "float": 1, "Path": 2, "str": 2}
 Parameter = dict[str, Any]
 
 
-@pytest.fixture(scope="module", params=RELEASES, ids=lambda path: path.parent.name)
+@pytest.fixture(scope="module", params=releases_with("interface.json"))
 def released(request: pytest.FixtureRequest) -> dict[str, Any]:
-    found: dict[str, Any] = json.loads(request.param.read_text(encoding="utf-8"))
+    found: dict[str, Any] = read_json(HERE / request.param / "interface.json")
     return found
 
 
@@ -173,7 +170,7 @@ def test_a_client_can_keep_its_copy_of_a_released_service_config(release):
     def seconds(entry):
         return float((entry["timeout"] or "inf").removesuffix("s"))
 
-    released = json.loads((Path(__file__).parent / release / "interface.json").read_bytes())
+    released = read_json(HERE / release / "interface.json")
     now = service_config()
     for path, then in released["service_config"].items():
         assert now[path]["retried"] or not then["retried"], path

@@ -14,8 +14,7 @@ import griffe
 import pytest
 
 from tests.compat.interface import pack_api, unpack
-
-RELEASES = sorted(Path(__file__).parent.glob("*/api.tar.xz"))
+from tests.compat.releases import HERE, releases_with
 
 FUNCTION = "a function"
 """Stands for each default that is one. Which one it is breaks no program."""
@@ -83,11 +82,11 @@ def unpack_api(archive: Path, folder: Path) -> Any:
     return read_api(folder)
 
 
-@pytest.mark.parametrize("archive", RELEASES, ids=lambda path: path.parent.name)
+@pytest.mark.parametrize("release", releases_with("api.tar.xz"))
 def test_programs_find_everything_that_a_release_had(
-    archive: Path, today: Any, tmp_path: Path
+    release: str, today: Any, tmp_path: Path
 ) -> None:
-    assert broken(unpack_api(archive, tmp_path), today) == []
+    assert broken(unpack_api(HERE / release / "api.tar.xz", tmp_path), today) == []
 
 
 def example(folder: Path, source: str, module: str = "client") -> Any:

@@ -23,6 +23,7 @@ from tests.compat.releases import (
     WITH_DOORS,
     Stored,
     UpgradedCluster,
+    in_ci_for_oldest_and_newest,
     read_json,
     releases_with,
     wait_for_level_of_today,
@@ -53,12 +54,21 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[-8:] == [f"0.{minor}.0" for minor in range(8, 0, -1)]
+    assert RELEASES[-9:] == [f"0.{minor}.0" for minor in range(9, 0, -1)]
     assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[:-1]
     assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[:-2]
     assert releases_with("skips.tar.xz") == RELEASES[:-3]
     assert releases_with("flows.tar.xz") == RELEASES[:-6]
     assert releases_with("fallbacks.tar.xz") == releases_with("alerts.tar.xz") == RELEASES[:-7]
+    assert releases_with("waits.tar.xz") == releases_with("listing.tar.xz") == RELEASES[:-8]
+
+
+def test_releases_are_ordered_by_their_numbers_and_not_as_text(tmp_path):
+    newest_first = ["1.0.0", "0.10.0", "0.10.0.dev0", "0.9.10", "0.9.0", "0.1.0"]
+    for name in newest_first:
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "stored.tar.xz").touch()
+    assert releases_with("stored.tar.xz", tmp_path) == newest_first
 
 
 def test_peers_start_on_stored_directories_with_the_same_state(
@@ -126,6 +136,8 @@ def test_csv_begins_with_the_columns_that_it_had(stored: Stored, restored: Clust
     assert now == headings
 
 
+# Only the record of 0.3.0 has the points of a proposal.
+@in_ci_for_oldest_and_newest("stored", RELEASES, "0.3.0")
 def test_commands_print_every_field_of_their_json_that_they_printed(
     stored: Stored, restored: Cluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -40,6 +40,8 @@ SETTINGS = {
     "alert.acknowledge_timeout": "1d",
     "alert.operational_quiet": "30d",
     "alert.peer_lost_after": "1d",
+    # Otherwise the risk of a listed alert would follow the clock. `listing.py` turns it on.
+    "alert.weigh_answers": "off",
     "lock.max_lease": "7d",
 }
 IMPATIENT = {"session.degraded_after": "100ms", "session.failed_after": "200ms"}

@@ -36,6 +36,7 @@ ROLES: dict[str, dict[str, Any]] = {
     "lms-door": {"role": "ROLE_DOOR", "id_prefixes": ["canvas:"], "lms_only": True},
     "own-worker": {"role": "ROLE_WORKER"},
     "other-worker": {"role": "ROLE_WORKER"},
+    "caller": {"role": "ROLE_CALLER", "task_types": ["for-caller"]},
     "reader": {"role": "ROLE_READER"},
 }
 LMS_SITE = "https://127.0.0.1:9443"
@@ -238,6 +239,11 @@ class Roles:
         yield "TaskService/FailTask", {"error": "busy", **failed}
         child = {"task_type": "child", "idempotency_key": "first"}
         yield "TaskService/EnqueueChildTasks", {"tasks": [child], **released}
+        yield "TaskService/AddWait", {"sleep": "month", "duration": "2592000s", **released}
+        yield "TaskService/CancelChildTasks", {"idempotency_keys": ["month//sleep"], **released}
+        signal = {"task_id": released["task_id"], "signal": "verdict", "value": "dHJ1ZQ=="}
+        yield "TaskService/SendSignal", signal
+        yield "TaskService/EnqueueTask", {"task_type": kind}
         yield "TaskService/ReleaseTask", released
         yield "TaskService/CancelTask", {"task_id": released["task_id"]}
         yield "TaskService/RequeueTask", {"task_id": released["task_id"]}
@@ -292,6 +298,8 @@ class Roles:
             ("JoinService/LookUpLink", {"link_id": link["link_id"]}),
             ("TaskService/ListSchedules", {"page_size": 1}),
             ("TaskService/WatchOutput", {"task_id": streamed["task_id"]}),
+            ("TaskService/GetTask", {"task_id": streamed["task_id"]}),
+            ("TaskService/ListTasks", {"idempotency_key": "key-1"}),
         ]
         found = {}
         for name, denied in self._denied.items():
