@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import importlib
 from collections.abc import Callable, Iterator
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -124,36 +125,40 @@ def _prepare(channel: Any, method: str, request: dict[str, Any]) -> tuple[Any, A
 
 def as_json(message: Message) -> dict[str, Any]:
     """All fields by the names of the protos, also those that are not set (zero, or null)."""
-    return {field.name: _value(message, field) for field in message.DESCRIPTOR.fields}
+    return {
+        name: None if has_presence and not message.HasField(name) else write(getattr(message, name))
+        for name, has_presence, write in _fields_of(message.DESCRIPTOR)
+    }
 
 
-def _value(message: Message, field: Any) -> Any:
-    if field.has_presence and not message.HasField(field.name):
-        return None
-    value = getattr(message, field.name)
-    if field.is_repeated:
-        return [_single(each, field) for each in value]
-    return _single(value, field)
+@cache
+def _fields_of(descriptor: Any) -> list[tuple[str, bool, Callable[[Any], Any]]]:
+    """The tests write down many responses, and asking a descriptor is most of that work."""
+    return [(field.name, field.has_presence, _writer(field)) for field in descriptor.fields]
 
 
-def _single(value: Any, field: Any) -> Any:
+def _writer(field: Any) -> Callable[[Any], Any]:
+    write = _single_writer(field)
+    return (lambda values: [*map(write, values)]) if field.is_repeated else write
+
+
+def _single_writer(field: Any) -> Callable[[Any], Any]:
     if field.message_type is not None:
-        if field.message_type.full_name.startswith("google.protobuf."):
-            return json_format.MessageToDict(value)
-        return as_json(value)
+        is_known = field.message_type.full_name.startswith("google.protobuf.")
+        return json_format.MessageToDict if is_known else as_json
     if field.enum_type is not None:
-        return field.enum_type.values_by_number[value].name
-    return value.hex() if isinstance(value, bytes) else value
+        return {each.number: each.name for each in field.enum_type.values}.__getitem__
+    return bytes.hex if field.type == field.TYPE_BYTES else lambda value: value
 
 
 def differences(recorded: Any, now: Any, place: str = "") -> Iterator[str]:
     """Where `now` lacks or changes something that was recorded; new fields are no difference."""
     if isinstance(recorded, dict) and isinstance(now, dict):
         for name, value in recorded.items():
-            if name in now:
-                yield from differences(value, now[name], f"{place}.{name}")
-            else:
+            if name not in now:
                 yield f"{place}.{name}: is gone"
+            elif value != now[name]:
+                yield from differences(value, now[name], f"{place}.{name}")
     elif isinstance(recorded, list) and isinstance(now, list) and len(recorded) == len(now):
         for number, (one, other) in enumerate(zip(recorded, now, strict=True)):
             yield from differences(one, other, f"{place}[{number}]")

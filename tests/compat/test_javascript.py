@@ -22,10 +22,11 @@ from tests.compat.releases import (
     HERE,
     NEWEST,
     WITH_DEVICES,
+    WITH_DOORS,
     WITH_LINKS,
     WITH_SETS,
+    in_ci_for_oldest_and_newest,
     read_json,
-    releases_with,
 )
 from tests.support.doors import fetch, open_doors
 from tests.support.pages import ROOT
@@ -59,7 +60,7 @@ USE_ALL = """async () => {
 LISTEN = "window.heard = {}; void gaia.onAnswer((answer) => (heard[answer.questionId] = answer))"
 
 
-@pytest.fixture(scope="module", params=releases_with("doors.tar.xz"))
+@pytest.fixture(scope="module", params=WITH_DOORS)
 def folder(request, tmp_path_factory):
     made = tmp_path_factory.mktemp("doors")
     unpack(HERE / request.param / "doors.tar.xz", made)
@@ -139,6 +140,7 @@ async def test_every_exported_name_and_member_is_there(lesson, sdk):
     assert found["then"] - found["now"] == set()
 
 
+@in_ci_for_oldest_and_newest("folder", WITH_DOORS)
 async def test_a_script_from_before_time_slots_keeps_its_timer(lesson, sdk, folder):
     page = await open_page(lesson, sdk["then"])
     in_ms, every_ms, wait_ms = await timer_after_a_turn(page)
@@ -158,10 +160,9 @@ async def test_every_exported_type_is_there(folder):
     assert then - exported(ROOT / "js/src/index.ts") == set()
 
 
-@pytest.mark.parametrize("age", ["then", "now"])
-async def test_a_page_sends_metrics_and_gets_marks(lesson, sdk, age):
+async def assert_page_sends_metrics_and_gets_marks(lesson, scripts):
     await put_questions(lesson, "why")
-    page = await open_page(lesson, sdk[age])
+    page = await open_page(lesson, scripts)
     await page.evaluate(USE_ALL)
     await page.evaluate("void (window.marked = gaia.handIn('why', 'So.'))")
     assert await flush(page) == {"recorded": 7, "acknowledged": 7}
@@ -174,6 +175,16 @@ async def test_a_page_sends_metrics_and_gets_marks(lesson, sdk, age):
     assert await page.evaluate("localStorage.length") == 0
 
 
+async def test_a_page_sends_metrics_and_gets_marks_with_the_script_of_a_release(lesson, sdk):
+    await assert_page_sends_metrics_and_gets_marks(lesson, sdk["then"])
+
+
+@pytest.mark.parametrize("folder", [NEWEST], indirect=True, scope="module")
+async def test_the_same_page_works_with_the_script_of_today(lesson, sdk):
+    await assert_page_sends_metrics_and_gets_marks(lesson, sdk["now"])
+
+
+@in_ci_for_oldest_and_newest("folder", WITH_DOORS)
 async def test_the_script_of_a_release_delivers_a_full_outbox_without_a_refusal(lesson, sdk):
     page = await open_page(lesson, sdk["then"])
     await lesson.go_offline()
@@ -235,8 +246,6 @@ async def test_what_the_script_of_a_release_has_stored_is_delivered(lesson, sdk)
 
 # --- the students' page ---------------------------------------------------------------------------
 
-with_sets = pytest.mark.parametrize("folder", WITH_SETS, indirect=True, scope="module")
-
 
 async def open_students_page(lesson, folder, fragment):
     """Opens the page with the scripts of the release, at today's address and so on its storage."""
@@ -267,9 +276,7 @@ async def choose_name(page, name):
     await page.locator("footer .main").click()
 
 
-@with_sets
-@pytest.mark.parametrize("way", ["code", "lms"])
-async def test_the_students_page_goes_on_where_that_of_a_release_stopped(lesson, folder, way):
+async def assert_page_goes_on_after_an_upgrade(lesson, folder, way):
     doors = lesson.doors
     room = await open_room(doors.client, [FREE, NUMBER, TEXT], week=True)
     carla = room.students["Carla"]
@@ -300,7 +307,17 @@ async def test_the_students_page_goes_on_where_that_of_a_release_stopped(lesson,
     assert (answer.student_id, answer.text) == (carla, "That it floats")
 
 
-@with_sets
+@pytest.mark.parametrize("folder", WITH_SETS, indirect=True, scope="module")
+async def test_the_students_page_goes_on_where_that_of_a_release_stopped(lesson, folder):
+    await assert_page_goes_on_after_an_upgrade(lesson, folder, "code")
+
+
+@in_ci_for_oldest_and_newest("folder", WITH_SETS)
+async def test_a_page_that_an_lms_has_opened_goes_on_too(lesson, folder):
+    await assert_page_goes_on_after_an_upgrade(lesson, folder, "lms")
+
+
+@in_ci_for_oldest_and_newest("folder", WITH_SETS)
 async def test_the_students_page_gets_the_name_that_that_of_a_release_asked_for(lesson, folder):
     async def lose_the_answer(route):
         await route.fetch()
@@ -318,7 +335,7 @@ async def test_the_students_page_gets_the_name_that_that_of_a_release_asked_for(
     await expect(page.get_by_role("heading")).to_have_text(FREE.text)
 
 
-@pytest.mark.parametrize("folder", WITH_DEVICES, indirect=True, scope="module")
+@in_ci_for_oldest_and_newest("folder", WITH_DEVICES)
 async def test_a_device_that_a_release_has_remembered_shows_its_answers(lesson, folder):
     client = lesson.doors.client
     room = await open_room(client, [FREE])
@@ -338,7 +355,7 @@ async def test_a_device_that_a_release_has_remembered_shows_its_answers(lesson, 
     await expect(page.locator("main")).to_contain_text("That it floats")
 
 
-@pytest.mark.parametrize("folder", WITH_LINKS, indirect=True, scope="module")
+@in_ci_for_oldest_and_newest("folder", WITH_LINKS)
 async def test_a_device_that_has_opened_a_personal_link_keeps_its_name_and_text(lesson, folder):
     room = await open_room(lesson.doors.client, [FREE])
     async with open_socket(lesson.doors.web) as socket:

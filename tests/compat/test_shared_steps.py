@@ -17,17 +17,26 @@ from tests.support.patience import PATIENCE_S
 pytestmark = pytest.mark.e2e
 
 
-@pytest.mark.parametrize("release", releases_with("flows.tar.xz"))
-def test_a_task_goes_to_a_released_worker_and_back(release, tmp_path):
-    for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
-        unpack(archive, tmp_path)
+@pytest.fixture(scope="module", params=releases_with("flows.tar.xz"))
+def release(request):
+    return request.param
 
+
+@pytest.fixture(scope="module")
+def variables(release, tmp_path_factory):
+    """The environment of the release's workers. They share what they compile."""
+    code = tmp_path_factory.mktemp("code")
+    for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
+        unpack(archive, code)
+    return peer_environment({"PYTHONPATH": str(code), "PYTHONDONTWRITEBYTECODE": ""})
+
+
+def test_a_task_goes_to_a_released_worker_and_back(release, variables):
     def new_worker():
         return str(asyncio.run(asyncio.wait_for(shared_task.work(address, "new"), PATIENCE_S)))
 
     def old_worker():
         command = [sys.executable, "-P", shared_task.__file__, address, "old"]
-        variables = peer_environment({"PYTHONPATH": str(tmp_path)})
         return subprocess.check_output(command, env=variables, text=True, timeout=PATIENCE_S)
 
     with Cluster(1) as cluster, connect_blocking(cluster.addresses) as client:
@@ -44,15 +53,11 @@ def test_a_task_goes_to_a_released_worker_and_back(release, tmp_path):
 
 
 @pytest.mark.parametrize("starter", ["old", "new"])
-@pytest.mark.parametrize("release", releases_with("flows.tar.xz"))
-async def test_a_waiting_flow_goes_between_released_and_new_workers(release, starter, tmp_path):
-    for archive in (HERE / release / "api.tar.xz", program_of(HERE / release)):
-        unpack(archive, tmp_path)
+async def test_a_waiting_flow_goes_between_released_and_new_workers(release, variables, starter):
     payloads = []
 
     async def old_worker(address):
         command = [sys.executable, "-P", shared_flow.__file__, address]
-        variables = peer_environment({"PYTHONPATH": str(tmp_path)})
         await asyncio.to_thread(subprocess.check_call, command, env=variables, timeout=PATIENCE_S)
 
     async def join(job):

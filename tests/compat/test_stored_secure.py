@@ -19,14 +19,17 @@ from tests.compat.releases import (
     RestoredCluster,
     SecureCluster,
     Stored,
+    in_ci_for_oldest_and_newest,
     releases_with,
     wait_for_level_of_today,
 )
 
 pytestmark = pytest.mark.e2e
 
+RELEASES = releases_with("secure.tar.xz")
 
-@pytest.fixture(scope="module", params=releases_with("secure.tar.xz"))
+
+@pytest.fixture(scope="module", params=RELEASES)
 def stored(request, tmp_path_factory) -> Stored:
     return Stored.unpack(request.param, "secure.tar.xz", tmp_path_factory.mktemp("secure"))
 
@@ -140,6 +143,7 @@ def test_a_sealed_backup_is_restored_and_commands_print_every_field_that_they_pr
             assert set(recorded[command]) - set(fields) == set(), command
 
 
+@in_ci_for_oldest_and_newest("stored", RELEASES)
 def test_data_and_rights_are_whole_at_the_feature_level_of_today(stored):
     with RestoredCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)
