@@ -144,3 +144,10 @@ def test_neither_a_check_nor_a_shortening_of_nothing_moves_the_next_sweep():
     log.sweep.check(1, lambda item: False)
     log.sweep.shorten(START_MS + 5_000)
     assert (log.left(), log.machine.next_due_ms()) == ([], START_MS + 8_000)
+
+
+@pytest.mark.parametrize(("items", "checked"), [("", 0), ("abc", 1), ("abc", 3)])
+def test_a_restored_check_goes_on_where_it_stood_and_only_if_items_are_left(items, checked):
+    sweep = Swept(**dict.fromkeys(items, 1)).sweep
+    sweep.begin_check(checked)
+    assert (sweep.unchecked, sweep.is_checking) == (len(items) - checked, checked < len(items))
