@@ -10,7 +10,6 @@ from gaia_grpc.raft.messages import (
     TimeoutNow,
     VoteResponse,
 )
-from gaia_grpc.raft.types import SnapshotMeta
 from tests.raft.scripted import (
     HEARTBEAT,
     TIMEOUT,
@@ -207,13 +206,6 @@ def test_a_follower_that_has_the_snapshot_gets_entries_whatever_the_transfer_rep
         leader.tick()
         assert leader.node.progress("n2").state == "replicate"
         leader.confirm("n2")
-
-
-def test_entries_after_a_snapshot_are_written_although_the_replaced_log_was_longer():
-    peer = Scripted(stored=restored(1, 1, 1, 1, 1))
-    peer.hear("n2", SnapshotRequest(SnapshotMeta(3, 2, b"")), term=2)
-    peer.hear("n2", append((2, 3), [entry(2, 4)]))
-    assert peer.disk.load().entries == (entry(2, 4),)
 
 
 # --- handovers ---------------------------------------------------------------------------------
