@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from unittest.mock import patch
 
 import pytest
+from structlog.testing import capture_logs
 
 from gaia_grpc.errors import ConfigurationRefusedError, UnavailableError
 from gaia_grpc.node.members.reconfiguration import Promoter
@@ -78,12 +79,14 @@ async def test_a_removal_needs_only_a_majority_of_the_remaining_voters(tmp_path)
 async def test_a_refused_removal_is_not_made_later_and_can_be_repeated_after_a_repair(tmp_path):
     async with virtual_cluster(tmp_path) as cluster:
         cluster.hang("n3")
-        with refused_for("n3"):
-            await cluster.remove("n2")
-        cluster.hang()
-        await pass_time(0.5)
-        assert (cluster.voters(), cluster.not_storing()) == (["n1", "n2", "n3"], [])
-        assert await cluster.remove("n2") == ["n1", "n3"]
+        with capture_logs() as lines:
+            with refused_for("n3"):
+                await cluster.remove("n2")
+            cluster.hang()
+            await pass_time(0.5)
+            assert (cluster.voters(), cluster.not_storing()) == (["n1", "n2", "n3"], [])
+            assert await cluster.remove("n2") == ["n1", "n3"]
+        assert [each["peer"] for each in lines if each["event"] == "removing"] == ["n2"]
 
 
 @in_virtual_time

@@ -20,11 +20,12 @@ from gaia_grpc.node.loop.writer import WriterStats
 from gaia_grpc.raft.types import EntryId, WriteBatch
 from gaia_grpc.storage.api import LogStorage
 from tests.support.local_cluster import FAST, LocalCluster, enqueue, running
-from tests.support.patience import PATIENCE_S
 from tests.support.virtual_time import ImmediateDisk, VirtualClock
 
 TICK_S = 0.02
 STALL_S = 0.3
+LIMIT_S = 10.0
+"""Virtual time costs CPU time, so a test that waits in vain ends after this."""
 
 
 @dataclass
@@ -117,9 +118,9 @@ class VirtualCluster(LocalCluster):
             disk.hangs = name in names
 
     async def write(self) -> Applied:
-        return await self.drivers["n1"].propose(enqueue(0), timeout_s=PATIENCE_S)
+        return await self.drivers["n1"].propose(enqueue(0), timeout_s=LIMIT_S)
 
-    async def remove(self, name: str, timeout_s: float = PATIENCE_S) -> list[str]:
+    async def remove(self, name: str, timeout_s: float = LIMIT_S) -> list[str]:
         """Returns the remaining members."""
         change = await self.drivers["n1"].remove_peer(name, timeout_s=timeout_s)
         return [each.node_id for each in change.members]
@@ -158,7 +159,7 @@ async def pass_time(length_s: float) -> None:
 
 async def time_until(condition: Callable[[], object]) -> float:
     """Returns the virtual time that passes until the condition holds, in whole ticks."""
-    for ticks in range(round(PATIENCE_S / TICK_S)):
+    for ticks in range(round(LIMIT_S / TICK_S)):
         if condition():
             return ticks * TICK_S
         await pass_time(TICK_S)
