@@ -30,11 +30,16 @@ def drain(queue, log):
 
 def reached_once(log):
     log.clear()
+
+
+def may_join(member):
+    return (name := member["name"]) and member["roles"].index("voter") < len(name)
 """
 TESTS = """\
 from pathlib import Path
 
-from shop.rules import drain, may_vote, newest, reached_once
+import pytest
+from shop.rules import drain, may_join, may_vote, newest, reached_once
 
 seen = []
 
@@ -46,6 +51,15 @@ def test_a_learner_does_not_vote():
 def test_the_newest_index_is_found():
     pairs = ((1, True), (3, True), (2, False))
     assert newest([{"index": index, "is_voter": votes} for index, votes in pairs]) == 3
+
+
+def test_a_member_without_the_role_is_an_error():
+    with pytest.raises(ValueError):
+        may_join({"name": "n1", "roles": []})
+
+
+def test_a_member_needs_a_name():
+    assert not may_join({"name": "", "roles": ["voter"]})
 
 
 def test_a_queue_is_drained():
@@ -101,7 +115,7 @@ def mutants(tmp_path):
 def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, tmp_path):
     chosen = ("--in", "shop", "--tests", "test_rules.py")
     code, lines = mutants(*chosen, "--since", "HEAD", "--killed")
-    verdicts = [line.partition("` (")[0].replace("shop/rules.py:", "") for line in lines[2:9]]
+    verdicts = [line.partition("` (")[0].replace("shop/rules.py:", "") for line in lines[2:11]]
     assert lines[1].endswith("fails without a mutant: test_rules.py::test_that_always_fails")
     assert [line.removesuffix("`") for line in verdicts] == [
         'killed 6:12 drop the operand `member["is_voter"]',
@@ -111,9 +125,11 @@ def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, 
         "timeout 15:9 drop the statement `queue.pop()",
         'survived 16:5 drop the statement `log.append("drained")',
         "not applied 20:5 drop the statement `log.clear()",
+        'survived 24:13 drop the operand `name := member["name"]',
+        'killed 24:41 drop the operand `member["roles"].index("voter") < len(name)',
     ]
-    assert lines[9].endswith("2 killed, 2 survived, 1 untested, 1 timeout, 1 not applied")
-    assert (code, lines[10][:31]) == (2, "error: a mutant was not applied")
+    assert lines[11].endswith("3 killed, 3 survived, 1 untested, 1 timeout, 1 not applied")
+    assert (code, lines[12][:31]) == (2, "error: a mutant was not applied")
 
     (tmp_path / "earlier.txt").write_text(lines[4])
     code, again = mutants(*chosen, "--again", "earlier.txt")

@@ -87,14 +87,14 @@ def _run(tests: Sequence[Limited], active: int | None, folder: str, sender: Conn
             os.dup2(nothing.fileno(), descriptor)
     tempfile.tempdir = folder
     switches.active = active
+    switches.take_effective()  # those of the imports
     for test, following in zip(tests, [*tests[1:], None], strict=True):
-        switches.effective.clear()
         signal.setitimer(signal.ITIMER_PROF, test.cpu_s)
         cpu_s, wall_s = time.process_time(), time.monotonic()
         reports = runtestprotocol(test.item, log=False, nextitem=following and following.item)
         outcome = Outcome.FAILED if any(report.failed for report in reports) else Outcome.PASSED
         cpu_s, wall_s = time.process_time() - cpu_s, time.monotonic() - wall_s
-        sender.send(Result(outcome, frozenset(switches.effective), cpu_s, wall_s))
+        sender.send(Result(outcome, switches.take_effective(), cpu_s, wall_s))
         if outcome is Outcome.FAILED:
             test.item.session._setupstate.teardown_exact(None)  # shared fixtures stop their peers
             break

@@ -2,8 +2,7 @@
 
 A mutant does one of these:
 
-- It drops an operand of `and` or `or`, or a filter of a comprehension. The expression is still
-  evaluated, but its value is ignored.
+- It drops an operand of `and` or `or`, or a filter of a comprehension.
 - It makes the condition of an `if` always true, or always false.
 - It drops a statement: a call, `del`, or an assignment to something other than a local name.
 - It swaps `min` and `max`, or `any` and `all`.
@@ -130,9 +129,16 @@ class Rewriter(ast.NodeTransformer):
     def _force(
         self, node: ast.expr, forced: bool, change: str, switch: str = "condition"
     ) -> ast.expr:
-        if number := self._add(node, change):
-            return ast.copy_location(_call(switch, number, node, ast.Constant(forced)), node)
-        return node
+        number = self._add(node, change)
+        if number is None:
+            return node
+        original = _call(switch, number, node, ast.Constant(forced))
+        mutated: ast.expr = ast.Constant(forced)
+        if any(isinstance(each, ast.NamedExpr) for each in ast.walk(node)):
+            # `(node, forced)[1]` still assigns the name; without it, any test would fail.
+            pair = ast.Tuple([node, mutated], ast.Load())
+            mutated = ast.Subscript(pair, ast.Constant(1), ast.Load())
+        return ast.copy_location(ast.IfExp(_call("keeps", number), original, mutated), node)
 
     def _add(self, node: ast.expr | ast.stmt, change: str) -> ast.Constant | None:
         """Returns the number of a new mutant; None if this one is not chosen."""
