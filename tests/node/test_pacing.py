@@ -154,3 +154,20 @@ async def test_long_pauses_of_a_busy_loop_leave_a_snapshot_fewer_slices(tmp_path
             await driver.take_snapshot(timeout_s=PATIENCE_S)
             slices.append(stats.slices - sum(slices))
         assert slices[0] > 3 * slices[1] > 6 * slices[2]
+
+
+@pytest.mark.usefixtures("slow_records")
+@pytest.mark.parametrize(
+    "limit", [{"snapshot_every_entries": 40}, {"snapshot_every_size_bytes": 800}]
+)
+@in_virtual_time
+async def test_the_growth_towards_either_limit_of_the_log_hurries_a_snapshot(tmp_path, limit):
+    async with virtual_cluster(tmp_path, 1, **limit) as cluster:
+        driver = cluster.drivers["n1"]
+        for _ in range(40):
+            await cluster.write()
+        await pass_time(1)
+        assert driver.status().snapshot_index == 0
+        for _ in range(20):
+            await cluster.write()
+        assert await time_until(lambda: driver.status().snapshot_index) < 0.5
