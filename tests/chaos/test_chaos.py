@@ -32,8 +32,8 @@ GENEROUS_WAIT_S = 45.0
 RESULTS = Path(".cache/chaos")
 NETWORK = ("kill", "pause", "isolate", "one-way out", "cut pair", "lost replies", "delay")
 DISKS = ("kill all", "terminate", "slow fsync", "failed fsync", "full disk", "flipped bytes")
-FIRST_KINDS = ("kill", "power cut", "mute replica")
-STREAM_KINDS = list(dict.fromkeys([*FIRST_KINDS, *(each.kind for each in STREAM_FAULTS)]))
+ONE_OF_EACH_CLASS = ("kill", "power cut", "damaged block", "pause server", "mute replica")
+STREAM_KINDS = list(dict.fromkeys([*ONE_OF_EACH_CLASS, *(each.kind for each in STREAM_FAULTS)]))
 
 
 async def run_once(
@@ -78,7 +78,7 @@ async def test_histories_under_faults_are_what_was_promised(
     assert outcome.passed, f"history, logs and report are in {directory}\n{text}"
 
 
-@pytest.mark.parametrize("kind", few(STREAM_KINDS, 3))
+@pytest.mark.parametrize("kind", few(STREAM_KINDS, len(ONE_OF_EACH_CLASS)))
 async def test_histories_over_jetstream_are_what_was_promised(kind: str, tmp_path: Path) -> None:
     seconds = BY_KIND[kind].hold_s[1] + 2.6  # the longest wait and hold of one fault
     run = Run(1, seconds, kinds=[kind], snapshots=True, judges_time=False, engine="jetstream")
