@@ -114,6 +114,15 @@ def test_errors_that_are_a_little_ahead_of_the_clock_list_at_once():
     assert severity(lesson) == HIGH
 
 
+@pytest.mark.parametrize(("app", "wanted"), [("reading", MEDIUM), ("math", 0)])
+def test_only_a_student_whom_the_rule_lists_is_evaluated_ahead_of_time(app, wanted):
+    eager = ("detector.low_enter", "0.002"), ("detector.low_exit", "0.001")
+    waits = ("detector.evaluate_every", "1m"), ("detector.min_activity", "0ms")
+    lesson = known_app(*eager, *waits)
+    answer(lesson, "hhhh", app=app)
+    assert severity(lesson, app=app) == wanted
+
+
 @pytest.mark.parametrize(("age_ms", "wanted"), [(299_999, MEDIUM), (300_000, 0)])
 def test_answers_count_for_5_minutes(age_ms, wanted):
     lesson = known_app(*NO_RISK)
@@ -170,8 +179,8 @@ def test_a_pattern_takes_over_no_low_alert_of_the_risk():
     answer(lesson, "ooox", every_s=70)
     assert patterns(lesson) == {"struggle": LOW}
     send_at_once(lesson, "xxxx")
-    assert "excessive_errors" in patterns(lesson)
-    assert len(standing(lesson)) == 2
+    answer(lesson, "x")
+    assert [each.pattern for each in standing(lesson)] == ["excessive_errors", "struggle"]
 
 
 def test_a_failing_student_gets_the_alert_of_her_pattern_during_its_cooldown():

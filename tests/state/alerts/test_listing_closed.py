@@ -114,6 +114,16 @@ def test_no_need_ends_with_the_cooldown():
     assert severity(lesson) == MEDIUM
 
 
+@pytest.mark.parametrize(("after_ms", "wanted"), [(29_999, 0), (30_000, MEDIUM)])
+def test_the_cooldown_of_a_pattern_ends_between_two_checks(after_ms, wanted):
+    lesson = known_app(*NO_RISK, ("alert.cooldown", "30s"))
+    answer(lesson, "xxx", app="math")
+    no_need(lesson, app="math")
+    lesson.advance(after_ms)
+    lesson.errors(0, app="math")
+    assert severity(lesson, app="math") == wanted
+
+
 def test_after_no_need_answers_still_count_for_only_5_minutes():
     lesson = known_app(*NO_RISK, ("alert.cooldown", "1h"))
     answer(lesson, "hhhh")
