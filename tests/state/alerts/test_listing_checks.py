@@ -17,6 +17,7 @@ from tests.state.alerts.answering import (
     change_setting,
     events,
     known_app,
+    no_need,
     patterns,
     send_at_once,
     severity,
@@ -181,6 +182,25 @@ def test_a_pattern_takes_over_no_low_alert_of_the_risk():
     send_at_once(lesson, "xxxx")
     answer(lesson, "x")
     assert [each.pattern for each in standing(lesson)] == ["excessive_errors", "struggle"]
+
+
+def test_a_pattern_takes_over_no_closed_alert():
+    lesson = known_app(*NO_RISK)
+    answer(lesson, "hhhh")
+    no_need(lesson)
+    lesson.advance(10_000)
+    send_at_once(lesson, "xxxx")
+    assert [(each.pattern, bool(each.resolved_at_ms)) for each in lesson.alerts()] == [
+        ("repeated_errors", False),
+        ("struggle", True),
+    ]
+
+
+def test_without_the_rule_a_pattern_takes_over_no_alert():
+    lesson = known_app(*NO_PATTERNS, ("alert.weigh_answers", "off"))
+    answer(lesson, "xh" * 8, every_s=8)
+    answer(lesson, "p")
+    assert patterns(lesson) == {"struggle": MEDIUM, "prolonged_hesitation": LOW}
 
 
 def test_a_failing_student_gets_the_alert_of_her_pattern_during_its_cooldown():
