@@ -175,6 +175,15 @@ async def test_open_commands_that_are_young_show_no_overload():
 
 
 @in_virtual_time
+async def test_long_waits_of_an_idle_loop_do_not_count_once_it_is_busy():
+    async with busy_peer() as peer:
+        peer.node.answers.clear()
+        with patch.object(Pace, "load", 0.3):
+            assert await flood(peer, 0, 0.6, 0.6, 0.6) == [False] * 4
+        assert await flood(peer, 0.6, 0.6, 0.6) == [False, False, True]
+
+
+@in_virtual_time
 async def test_an_open_command_never_lowers_the_expected_time_of_a_commit():
     async with busy_peer() as peer:
         peer.node.answers.clear()
