@@ -524,3 +524,23 @@ def test_only_a_wait_that_began_during_a_wrong_skip_moves_back_with_it():
     log.do(take_back_skips={})
     ends = log.children(before).tasks[0].available_time, log.task(delayed).available_time
     assert [each.ToMilliseconds() - real_ms for each in ends] == [300 * DAY_MS, 200 * DAY_MS]
+
+
+def test_a_new_wait_stays_while_the_discarded_children_are_cancelled(log, monkeypatch):
+    monkeypatch.setattr(dependencies, "CHILDREN_PER_ENTRY", 1)
+    log.cancel_and_requeue(log.map(log.begin(), 4), from_start=True)
+    log.add_wait(log.take("flow"))
+    log.advance(10)
+    assert log.states() == f"CLAIMED {'CANCELLED ' * 4}SCHEDULED"
+
+
+def test_a_full_queue_lets_a_flow_repeat_its_children_and_add_a_wait(log):
+    log.spawn(flow := log.begin(), 3)
+    log.do(update_settings={"changes": [{"name": "task.max_pending", "value": "1"}]})
+    assert [log.spawn(flow, 4), log.spawn(flow, 3), log.add_wait(flow)] == ["QUEUE_FULL", "", ""]
+
+
+def test_a_flow_that_is_about_to_resume_has_an_explanation(log, monkeypatch):
+    monkeypatch.setattr(dependencies, "DEPENDENTS_PER_ENTRY", 0)
+    log.send(flow_id := log.waiting_flow())
+    assert log.explain(flow_id).explanation == "blocked; waits for 0 of its children to finish"
