@@ -57,6 +57,13 @@ def test_before_the_rule_a_subscriber_gets_only_events_of_its_severity():
     assert {each.alert.severity for each in events(lesson, min_severity=HIGH)} == {HIGH}
 
 
+def test_before_the_rule_a_new_risk_is_no_event():
+    lesson = known_app(*NO_PATTERNS, level=UNWEIGHED_LEVEL)
+    answer(lesson, "xh" * 12, every_s=8)
+    assert severity(lesson) == HIGH
+    assert "UPDATED" not in lesson.changes()
+
+
 def test_before_the_rule_an_alert_that_the_risk_has_held_is_dated_to_the_end_of_its_pattern():
     lesson = known_app(level=UNWEIGHED_LEVEL)
     answer(lesson, "xh" * 10, every_s=4)
