@@ -171,3 +171,19 @@ async def test_the_growth_towards_either_limit_of_the_log_hurries_a_snapshot(tmp
         for _ in range(20):
             await cluster.write()
         assert await time_until(lambda: driver.status().snapshot_index) < 0.5
+
+
+@pytest.mark.usefixtures("slow_records")
+@pytest.mark.parametrize("is_taking_one", [False, True])
+@in_virtual_time
+async def test_text_about_a_deleted_student_gets_a_snapshot_after_a_second(
+    tmp_path, monkeypatch, is_taking_one
+):
+    async with virtual_cluster(tmp_path, 1, snapshot_every_entries=40) as cluster:
+        status = cluster.drivers["n1"].status
+        for _ in range(40 * is_taking_one):
+            await cluster.write()
+        await pass_time(0.2)
+        index = (await cluster.write()).index
+        monkeypatch.setattr(StateMachine, "late_text_index", index)
+        assert 0.8 < await time_until(lambda: status().snapshot_index >= index) < 1.5
