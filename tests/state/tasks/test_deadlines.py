@@ -210,3 +210,13 @@ def test_clearing_one_optional_field_keeps_the_others():
     assert list(log.task(dependent).depends_on) == [typed]
     log.advance(9_000)
     assert log.task(dated).state == task_pb2.TASK_STATE_FAILED
+
+
+def test_an_undo_after_the_deadline_leaves_no_empty_optional_fields():
+    log = Log()
+    log.enqueue(deadline_ms=1_000)
+    body = {"action": "BULK_ACTION_CANCEL", "filter": {"task_type": "grade"}}
+    cancel_id = log.do(bulk_update_tasks=body).bulk_update.cancel_id
+    log.advance(1_000)
+    log.do(bulk_update_tasks={"action": "BULK_ACTION_REQUEUE", "filter": {"cancel_id": cancel_id}})
+    assert (log.stats().pending, len(log.tasks()._store.extras)) == (1, 0)

@@ -252,3 +252,19 @@ def test_results_and_tracebacks_end_a_page_only_if_it_has_them(monkeypatch):
     log.complete(third, result=bytes(1))
     assert pages_of(log, with_results=True) == [ids[:3], ids[3:]]
     assert pages_of(log) == [ids]
+
+
+def test_a_task_is_listed_though_all_tasks_before_it_were_removed():
+    log = Log()
+    delete(log, log.enqueue())
+    newer = log.enqueue()
+    assert listed(log) == listed(log, newest_first=True) == [newer]
+
+
+def test_tasks_in_other_states_do_not_shorten_a_page(monkeypatch):
+    monkeypatch.setattr(queries, "EXAMINED_PER_PAGE", 1)
+    log = Log()
+    ids = add(log, ["grade"] * 3)
+    log.do(cancel_task={"task_id": ids[2]})
+    assert pages_of(log, state=CANCELLED) == [ids[2:]]
+    assert pages_of(log, state=300) == pages_of(log, state=-1) == [[]]
