@@ -31,7 +31,7 @@ The main folders, with what is real and what is simulated in each:
   Celery and other programs, and starts its own PostgreSQL.
 - chaos/: Short runs of `make chaos`, on a cluster of both transports, and with a fault of each
   class on JetStream.
-- soak/: `make soak`. `make test` runs it for three minutes, after all other tests.
+- soak/: `make soak`. `make test` runs it for three minutes, before the other tests.
 - deploy/: The files of `deploy/` with the programs that read them: HAProxy, nginx, Traefik,
   `promtool`, Docker Compose, and a Kubernetes API server without nodes. Installations from a wheel,
   from git and on the lowest allowed versions.
