@@ -266,7 +266,8 @@ async def test_a_late_call_is_completed_if_it_has_begun_and_shed_otherwise():
             waiting = await peer.publish(metrics_of("ben", 3))
             peer.overload.commit_s = 100
             peer.node.answers.set()
-            assert (await begun, await waiting) == (MAX_WINDOW_BATCHES + 1, SHED)
+            await pass_time(0.1)
+            assert (begun.result(), waiting.result()) == (MAX_WINDOW_BATCHES + 1, SHED)
         assert ({*peer.stored()}, peer.stats.refused) == ({"ana"}, 6)
 
 
