@@ -270,6 +270,18 @@ def test_a_fallen_alert_rises_again_with_its_pattern():
     assert severity(lesson) == CRITICAL
 
 
+def test_an_alert_that_outlasts_its_window_ends_at_its_time():
+    lesson = known_app(("alert.exit_after", "20m"))
+    answer(lesson, "xh" * 10, every_s=4)
+    lesson.advance(16 * 60_000)
+    answer(lesson, "o", student="ben")
+    wait(lesson, 10)
+    assert [each.student_id for each in lesson.windows()] == ["ben"]
+    assert standing(lesson)
+    lesson.advance(6 * 60_000)
+    assert standing(lesson) == []
+
+
 def test_a_pattern_that_goes_on_keeps_the_severity_of_a_listed_alert():
     lesson = known_app(*NO_RISK)
     answer(lesson, "x" * 8)
