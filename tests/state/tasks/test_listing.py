@@ -268,3 +268,10 @@ def test_tasks_in_other_states_do_not_shorten_a_page(monkeypatch):
     log.do(cancel_task={"task_id": ids[2]})
     assert pages_of(log, state=CANCELLED) == [ids[2:]]
     assert pages_of(log, state=300) == pages_of(log, state=-1) == [[]]
+
+
+def test_tasks_with_other_keys_do_not_shorten_a_page(monkeypatch):
+    monkeypatch.setattr(queries, "EXAMINED_PER_PAGE", 1)
+    log = Log()
+    ids = [log.enqueue(idempotency_key=key) for key in "abc"]
+    assert pages_of(log, idempotency_key="c") == [ids[2:]]

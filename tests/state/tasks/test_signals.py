@@ -4,7 +4,7 @@ import pytest
 
 from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE
 from gaia_grpc.state.tasks import dependencies, explain
-from gaia_grpc.state.tasks.record import state_name
+from gaia_grpc.state.tasks.record import EARLY_SIGNAL, state_name
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk
 from tests.state.tasks.small_queue import fill
@@ -544,3 +544,12 @@ def test_a_flow_that_is_about_to_resume_has_an_explanation(log, monkeypatch):
     monkeypatch.setattr(dependencies, "DEPENDENTS_PER_ENTRY", 0)
     log.send(flow_id := log.waiting_flow())
     assert log.explain(flow_id).explanation == "blocked; waits for 0 of its children to finish"
+
+
+def test_a_child_with_the_payload_of_an_early_signal_shows_the_flows_progress(log):
+    log.spawn(flow := log.begin(), 1)
+    failed = log.fail(log.take("part"), permanent=True)
+    child = {"task_type": "part", "idempotency_key": "next/0/x", "payload": EARLY_SIGNAL}
+    log.do(enqueue_child_tasks=log.held(flow, tasks=[child]))
+    log.suspend(flow)
+    assert log.task(failed.task_id).outcome_used
