@@ -19,6 +19,7 @@ gets the same bits.
 from __future__ import annotations
 
 from dataclasses import replace
+from itertools import compress
 from typing import Final, NamedTuple
 
 from gaia_grpc.state.base.settings import Settings
@@ -108,6 +109,8 @@ class AppEstimate(NamedTuple):
         usual = self.usual
         if is_own and self.windows:
             usual = max(usual + (usual - weights[USUAL].mean) * PRIOR_WINDOWS / self.windows, 0.0)
+        # An `Estimate` has only the features with a weight, and a school may have set one to 0.
+        weighed = (weights[USUAL].level > 0, weights[LAST].now > 0, weights[HINTS].now > 0)
         return Estimate(
             model=replace(self.model, base_rate=self.base_rate),
             reading=Reading(
@@ -128,8 +131,8 @@ class AppEstimate(NamedTuple):
             failing=self.failing,
             streak=answers.streak,
             windows=self.windows,
-            owns=(usual, weights[LAST].mean, weights[HINTS].mean),
-            contributions=self.contributions,
+            owns=tuple(compress((usual, weights[LAST].mean, weights[HINTS].mean), weighed)),
+            contributions=tuple(compress(self.contributions, weighed)),
             by_app=True,
         )
 
