@@ -10,6 +10,7 @@ import grpc
 import pytest
 from gaia.batch.v1 import batch_pb2
 from gaia.metrics.v1 import metrics_pb2
+from google.rpc import error_details_pb2, status_pb2
 
 from gaia_grpc.errors import OverloadedError, UnavailableError
 from gaia_grpc.raft.effects import RoleName
@@ -73,6 +74,7 @@ class BusyPeer:
             try:
                 return len((await call(request.SerializeToString(), Caller(timeout_s))).results)
             except CallFailed as failure:
+                self.last_error = failure.wire
                 return failure.wire.reason
 
         call = self.services.call(PUBLISH_METRICS)
@@ -285,6 +287,20 @@ async def test_a_refusal_of_the_log_is_passed_on_only_if_nothing_was_stored(erro
         peer.node.answers.set()
         assert await call == (UNKNOWN if has_begun else error.instance_reason)
         assert len(peer.stored()) == MAX_WINDOW_BATCHES * has_begun
+
+
+@in_virtual_time
+async def test_a_call_that_is_partly_stored_keeps_the_delay_of_the_refusal():
+    async with busy_peer() as peer:
+        peer.node.answers.clear()
+        call = await peer.publish(metrics_of("ana", MAX_WINDOW_BATCHES + 1))
+        peer.node.error = OverloadedError("the disk is full", retry_after_ms=1234)
+        peer.node.answers.set()
+        assert await call == UNKNOWN
+        details = status_pb2.Status.FromString(peer.last_error.details).details
+        retry = error_details_pb2.RetryInfo()
+        assert any(each.Unpack(retry) for each in details)
+        assert retry.retry_delay.ToMilliseconds() == 1234
 
 
 @in_virtual_time
