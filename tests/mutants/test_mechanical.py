@@ -34,12 +34,20 @@ def reached_once(log):
 
 def may_join(member):
     return (name := member["name"]) and member["roles"].index("voter") < len(name)
+
+
+def fill(table):
+    table["first"] = 1
+
+
+def note(log):
+    log.append("unread")
 """
 TESTS = """\
 from pathlib import Path
 
 import pytest
-from shop.rules import drain, may_join, may_vote, newest, reached_once
+from shop.rules import drain, fill, may_join, may_vote, newest, note, reached_once
 
 seen = []
 
@@ -76,6 +84,31 @@ def test_that_takes_another_path_each_time():
     if not Path("marker").exists():
         Path("marker").touch()
         reached_once([])
+
+
+@pytest.fixture(scope="module")
+def table():
+    fill(made := {})
+    return made
+
+
+def test_that_only_makes_the_shared_table(table):
+    assert table is not None
+
+
+def test_the_shared_table_is_filled(table):
+    assert table == {"first": 1}
+
+
+def test_that_is_slower_and_fails_after_the_next_one():
+    note([])
+    sum(range(3_000_000))
+    assert "later" not in seen
+
+
+def test_that_is_quicker():
+    note([])
+    seen.append("later")
 
 
 def test_that_always_fails():
@@ -115,7 +148,7 @@ def mutants(tmp_path):
 def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, tmp_path):
     chosen = ("--in", "shop", "--tests", "test_rules.py")
     code, lines = mutants(*chosen, "--since", "HEAD", "--killed")
-    verdicts = [line.partition("` (")[0].replace("shop/rules.py:", "") for line in lines[2:11]]
+    verdicts = [line.partition("` (")[0].replace("shop/rules.py:", "") for line in lines[2:13]]
     assert lines[1].endswith("fails without a mutant: test_rules.py::test_that_always_fails")
     assert [line.removesuffix("`") for line in verdicts] == [
         'killed 6:12 drop the operand `member["is_voter"]',
@@ -127,13 +160,19 @@ def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, 
         "not applied 20:5 drop the statement `log.clear()",
         'survived 24:13 drop the operand `name := member["name"]',
         'killed 24:41 drop the operand `member["roles"].index("voter") < len(name)',
+        'killed 28:5 drop the statement `table["first"] = 1',
+        'survived 32:5 drop the statement `log.append("unread")',
     ]
-    assert lines[11].endswith("3 killed, 3 survived, 1 untested, 1 timeout, 1 not applied")
-    assert (code, lines[12][:31]) == (2, "error: a mutant was not applied")
+    assert lines[13].endswith("4 killed, 4 survived, 1 untested, 1 timeout, 1 not applied")
+    assert (code, lines[14][:31]) == (2, "error: a mutant was not applied")
 
     (tmp_path / "earlier.txt").write_text(lines[4])
     code, again = mutants(*chosen, "--again", "earlier.txt")
     assert (code, again[2:-1]) == (1, [lines[4]])
+
+    (tmp_path / "earlier.txt").write_text(f"{lines[2]}\n{lines[4].replace(':10:', ':9:')}")
+    code, [error] = mutants(*chosen, "--again", "earlier.txt")
+    assert (code, "has changed or moved: shop/rules.py:9:53" in error) == (2, True)
 
 
 def test_tests_that_import_another_copy_of_the_code_are_an_error(mutants, tmp_path):

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import argparse
+import re
+import signal
 import sys
 import time
 from collections import Counter
@@ -21,6 +23,9 @@ PYTEST = (
     "-qq", "-n0", "--timeout=0", "--tb=line", "--assert=plain", "--capture=sys",
     "-p", "no:cacheprovider", "-m", "not long and not e2e",
 )  # fmt: skip
+LISTED = re.compile(r"(\S+\.py):\d+:\d+ [^`]+`.*`")
+"""The label of a mutant in an earlier output, with its file."""
+STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM)
 ALL_KILLED, SOME_REMAIN, ERROR = 0, 1, 2
 
 
@@ -52,6 +57,10 @@ def run(options: argparse.Namespace) -> int:
     except (OSError, ValueError) as error:
         return _fail(str(error))
     files = RewrittenFiles(lines, lambda label: listed is None or label in listed)
+    labels = {mutant.label for mutant in files.mutants}
+    for match in LISTED.finditer(listed or ""):
+        if Path(match[1]) in lines and match[0] not in labels:
+            return _fail(f"not applied, because its line has changed or moved: {match[0]}")
     if not files.mutants:
         return _fail("the chosen lines have no mutants")
     tests = options.tests or _test_folders(mutant.path for mutant in files.mutants)
@@ -59,8 +68,19 @@ def run(options: argparse.Namespace) -> int:
         return _fail("no folder of tests has the name of this code; name the tests")
     files.install()
     plugin = Plugin(files, options)
+    for number in STOP_SIGNALS:
+        signal.signal(number, _interrupt)
     pytest.main([*PYTEST, *tests], [plugin])
+    if signal.getsignal(signal.SIGTERM) is signal.SIG_IGN:
+        return _fail("interrupted")
     return _fail("the tests did not run") if plugin.exit_code is None else plugin.exit_code
+
+
+def _interrupt(*_: object) -> None:
+    """Lets each process end its forks, undisturbed by a second signal."""
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+    raise KeyboardInterrupt
 
 
 def _test_folders(paths: Iterable[Path]) -> list[str]:

@@ -7,7 +7,8 @@ import os
 import signal
 import tempfile
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Generator, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum, auto
 from multiprocessing.connection import Connection
@@ -61,6 +62,8 @@ def run_in_fork(tests: Sequence[Limited], active: int | None) -> list[Result]:
             if results[-1].outcome is not Outcome.TIMEOUT:
                 receiver.poll(TEARDOWN_S)
         finally:
+            with suppress(OSError):  # the group is empty, or does not exist yet
+                os.killpg(child.pid, signal.SIGKILL)
             child.kill()
             child.join()
     return results
@@ -81,7 +84,38 @@ def _receive(
             return
 
 
+class _SharedFixtures:
+    """A pytest plugin: what a shared fixture runs counts for each test that uses the fixture."""
+
+    def __init__(self) -> None:
+        self._by_name: dict[str, frozenset[int]] = {}
+        self._of_test: frozenset[int] = frozenset()
+
+    @pytest.hookimpl(wrapper=True)
+    def pytest_fixture_setup(
+        self, fixturedef: pytest.FixtureDef
+    ) -> Generator[None, object, object]:
+        if fixturedef.scope == "function":
+            return (yield)
+        self._of_test |= switches.take_effective()
+        try:
+            return (yield)
+        finally:
+            self._by_name[fixturedef.argname] = switches.take_effective()
+            self._of_test |= self._by_name[fixturedef.argname]
+
+    def take_effective(self, item: pytest.Item) -> frozenset[int]:
+        own, self._of_test = self._of_test, frozenset()
+        shared = (self._by_name.get(name, ()) for name in item.fixturenames)
+        return own.union(switches.take_effective(), *shared)
+
+
 def _run(tests: Sequence[Limited], active: int | None, folder: str, sender: Connection) -> None:
+    os.setpgid(0, 0)  # so that the processes that a test starts end with it
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    fixtures = _SharedFixtures()
+    tests[0].item.config.pluginmanager.register(fixtures)
     with open(os.devnull, "wb") as nothing:
         for descriptor in (1, 2):
             os.dup2(nothing.fileno(), descriptor)
@@ -94,7 +128,7 @@ def _run(tests: Sequence[Limited], active: int | None, folder: str, sender: Conn
         reports = runtestprotocol(test.item, log=False, nextitem=following and following.item)
         outcome = Outcome.FAILED if any(report.failed for report in reports) else Outcome.PASSED
         cpu_s, wall_s = time.process_time() - cpu_s, time.monotonic() - wall_s
-        sender.send(Result(outcome, switches.take_effective(), cpu_s, wall_s))
+        sender.send(Result(outcome, fixtures.take_effective(test.item), cpu_s, wall_s))
         if outcome is Outcome.FAILED:
             test.item.session._setupstate.teardown_exact(None)  # shared fixtures stop their peers
             break

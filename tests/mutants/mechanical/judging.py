@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import multiprocessing
+import os
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ProcessPoolExecutor
@@ -104,7 +105,9 @@ class Judge:
             results += run_in_fork([self._limited(index) for index in rest], mutant.number)
             outcome, last = results[-1].outcome, chosen[len(results) - 1]
             name = self._items[last].nodeid
-            if outcome is Outcome.FAILED and _applied(mutant, results) and self._is_reliable(last):
+            if outcome is Outcome.FAILED and self._kills(
+                last, mutant, results[-1], last == rest[0]
+            ):
                 killers.add(last)
                 return Judgment(mutant, Verdict.KILLED, name)
             if outcome in (Outcome.TIMEOUT, Outcome.CRASHED):
@@ -138,8 +141,12 @@ class Judge:
         )
         return Limited(self._items[index], cpu_s, wall_s)
 
-    def _is_reliable(self, index: int) -> bool:
-        """A test that needs the tests before it in its file fails here for any mutant."""
+    def _kills(self, index: int, mutant: Mutant, failure: Result, ran_alone: bool) -> bool:
+        """Returns whether the mutant made this test fail, and not another order of the tests."""
+        if not ran_alone:
+            [failure] = run_in_fork([self._limited(index)], mutant.number)
+        if failure.outcome is not Outcome.FAILED or not _applied(mutant, [failure]):
+            return False
         if index not in self._passes_alone:
             [result] = run_in_fork([self._limited(index)], None)
             self._passes_alone[index] = result.outcome is Outcome.PASSED
@@ -155,11 +162,20 @@ _work: Callable[[Any], Any]
 
 
 def _do_work(argument: Any) -> Any:
-    return _work(argument)
+    try:
+        return _work(argument)
+    except KeyboardInterrupt:
+        os._exit(1)  # the pool would go on with the next argument
 
 
 def _in_processes(work: Callable[[Any], Any], arguments: Sequence[Any], jobs: int) -> Iterator[Any]:
     global _work
     _work = work
     with ProcessPoolExecutor(jobs, multiprocessing.get_context("fork")) as pool:
-        yield from pool.map(_do_work, arguments)
+        try:
+            futures = [pool.submit(_do_work, argument) for argument in arguments]
+            yield from (future.result() for future in futures)
+        except BaseException:
+            for worker in multiprocessing.active_children():
+                worker.terminate()
+            raise
