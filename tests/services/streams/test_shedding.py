@@ -5,9 +5,11 @@ from types import SimpleNamespace
 
 import grpc
 import pytest
+from gaia.access.v1 import access_pb2
 
 from gaia_grpc.client import buffer
 from gaia_grpc.raft.effects import RoleName
+from gaia_grpc.services.access.guard import Guard
 from gaia_grpc.services.batches.merging import Merger
 from gaia_grpc.services.batches.shedding import PUBLISH_METRICS
 from gaia_grpc.services.batches.single import SHED_RESULT
@@ -26,7 +28,7 @@ from tests.services.streams.test_devices import (
 )
 from tests.services.test_metric_overload import Clock, drain, make_gate
 from tests.services.test_monitoring import paged, samples, value
-from tests.support.secure_peer import serve_school
+from tests.support.secure_peer import as_, serve_school
 from tests.support.served_peer import eventually, failure_of
 from tests.support.streamed_calls import answers_of, exchange, message_of, raw_stream, streaming
 
@@ -214,6 +216,22 @@ async def test_only_a_caller_with_the_right_learns_of_the_overload(monkeypatch, 
         stream = await raw_stream(peer, token)
         [result] = await exchange(stream, call_of("ana"), ping=True)
         assert result.code == code.value[0]
+        stream.cancel()
+
+
+async def test_a_token_is_shed_early_while_it_is_known_and_refused_once_it_has_ended(monkeypatch):
+    monkeypatch.setattr(Overload, "is_active", True)
+    monkeypatch.setattr(Guard, "start", lambda _: None)  # it would end the stream a moment later
+    async with serve_school() as peer:
+        publisher_of(peer)._max_waits = 0
+        stream = await raw_stream(peer, "tablets")
+        with monkeypatch.context() as patch:
+            patch.setattr(Merger, "perform", lambda *_: pytest.fail("the usual path"))
+            assert await exchange(stream, call_of("ana"), ping=True) == [SHED_RESULT]
+        deletion = access_pb2.DeletePrincipalRequest(principal_id="tablets")
+        await peer.access.DeletePrincipal(deletion, **as_("pat"))
+        [result] = await exchange(stream, call_of("ana"), ping=True)
+        assert result.code == grpc.StatusCode.UNAUTHENTICATED.value[0]
         stream.cancel()
 
 
