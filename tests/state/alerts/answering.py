@@ -13,6 +13,12 @@ UNWEIGHED_LEVEL = 28
 """The last feature level without the rule."""
 NO_RISK = (("detector.min_decisions", "1000"),)
 """Settings with which the model gives no severity, so that only the answers and patterns do."""
+ANY_RISK = (
+    ("detector.low_enter", "0.002"),
+    ("detector.low_exit", "0.001"),
+    ("detector.min_activity", "0ms"),
+)
+"""Settings with which any risk is an alert."""
 NO_PATTERNS = (("alert.errors_window", "1s"), ("alert.accuracy_answers", "100"))
 """Settings with which answers that are a second or more apart make no pattern."""
 

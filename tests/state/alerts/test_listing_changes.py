@@ -2,8 +2,10 @@
 
 import pytest
 
+from gaia_grpc.state.alerts import model
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, LIFE_LEVEL
 from tests.state.alerts.answering import (
+    CRITICAL,
     HIGH,
     LOW,
     MEDIUM,
@@ -47,6 +49,15 @@ def test_a_subscriber_learns_that_an_alert_from_before_the_rule_has_fallen():
     answer(lesson, "o")
     wait(lesson, 200)
     assert lesson.changes(min_severity=HIGH) == ["SEVERITY_RAISED", "SEVERITY_LOWERED", "RESOLVED"]
+
+
+def test_a_right_answer_does_not_lower_a_critical_alert_from_before_the_rule(monkeypatch):
+    monkeypatch.setattr(model, "PRIOR_OUTCOMES", 0)
+    lesson = known_app(*NO_RISK, level=UNWEIGHED_LEVEL)
+    answer(lesson, "x" * 8)
+    upgrade(lesson)
+    answer(lesson, "o", every_s=5)
+    assert severity(lesson) == CRITICAL
 
 
 def test_before_the_rule_a_subscriber_gets_only_events_of_its_severity():

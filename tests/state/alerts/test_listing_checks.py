@@ -7,6 +7,7 @@ from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.alerts import model
 from tests.state.alerts.answering import (
+    ANY_RISK,
     CRITICAL,
     HIGH,
     LOW,
@@ -122,6 +123,8 @@ def test_only_a_student_whom_the_rule_lists_is_evaluated_ahead_of_time(app, want
     lesson = known_app(*eager, *waits)
     answer(lesson, "hhhh", app=app)
     assert severity(lesson, app=app) == wanted
+    wait(lesson, 10)
+    assert severity(lesson, app=app) == wanted
 
 
 @pytest.mark.parametrize(("age_ms", "wanted"), [(299_999, MEDIUM), (300_000, 0)])
@@ -131,6 +134,13 @@ def test_answers_count_for_5_minutes(age_ms, wanted):
     lesson.advance(age_ms - 3_000)
     answer(lesson, "hhh")
     assert severity(lesson) == wanted
+
+
+def test_answers_from_before_the_time_0_of_a_replay_count():
+    lesson = known_app(*NO_RISK)
+    samples = [("correct", 1, 1_000), ("hint", 4, -1_000)]
+    lesson.publish(samples, sent_at_ms=1_000, timeline_id="replay")
+    assert severity(lesson, timeline_id="replay") == MEDIUM
 
 
 @pytest.mark.parametrize(("right", "wanted"), [(4, MEDIUM), (5, 0)])
@@ -280,6 +290,39 @@ def test_an_alert_that_outlasts_its_window_ends_at_its_time():
     assert standing(lesson)
     lesson.advance(6 * 60_000)
     assert standing(lesson) == []
+
+
+def test_only_a_check_takes_a_student_off_the_list():
+    lesson = known_app(*NO_RISK)
+    answer(lesson, "hhhh")
+    lesson.publish([("correct", 20, lesson.now_ms)])
+    lesson.advance(10_500)
+    lesson.errors(0, 0, 0)
+    assert patterns(lesson) == {"repeated_errors": MEDIUM}
+    lesson.advance(500)
+    assert patterns(lesson) == {"repeated_errors": LOW}
+
+
+def test_in_an_app_without_right_answers_the_risk_of_a_failing_student_rises_with_time():
+    lesson = known_app(
+        *ANY_RISK,
+        ("detector.medium_enter", "0.003"),
+        ("detector.medium_exit", "0.002"),
+        ("detector.medium_after", "1m"),
+    )
+    answer(lesson, "h" * 9, every_s=4, app="math")
+    assert severity(lesson, app="math") == LOW
+    wait(lesson, 60)
+    assert severity(lesson, app="math") >= MEDIUM
+
+
+def test_an_alert_that_the_risk_has_raised_falls_to_its_pattern_when_its_window_is_dropped():
+    lesson = known_app(*NO_PATTERNS, ("alert.exit_after", "20m"), ("alert.weigh_answers", "off"))
+    answer(lesson, "p" + "xh" * 12, every_s=8)
+    lesson.advance(14 * 60_000)
+    assert patterns(lesson) == {"prolonged_hesitation": HIGH}
+    lesson.advance(2 * 60_000)
+    assert patterns(lesson) == {"prolonged_hesitation": LOW}
 
 
 def test_a_pattern_that_goes_on_keeps_the_severity_of_a_listed_alert():

@@ -66,6 +66,27 @@ def test_a_pattern_that_right_answers_outweigh_does_not_end_no_need():
     assert severity(lesson) == LOW
 
 
+def test_hints_that_earlier_right_answers_outweigh_do_not_end_no_need():
+    lesson = known_app(*NO_RISK, ("alert.cooldown", "1h"))
+    answer(lesson, "o" * 9)
+    lesson.advance(200_000)
+    answer(lesson, "xxxxxo")
+    no_need(lesson)
+    answer(lesson, "hhhh" + "oooo")
+    lesson.advance(100_000)
+    answer(lesson, "h")
+    assert standing(lesson) == []
+
+
+def test_a_run_that_began_before_no_need_lists_a_fluent_student():
+    lesson = known_app(*NO_RISK)
+    answer(lesson, "o" * 20 + "xxxx")
+    assert severity(lesson) == LOW
+    no_need(lesson)
+    answer(lesson, "x")
+    assert patterns(lesson) == {"excessive_errors": HIGH}
+
+
 def test_a_low_pattern_does_not_end_no_need():
     lesson = known_app(*NO_RISK)
     answer(lesson, "hhhp")

@@ -13,6 +13,7 @@ from tests.state.alerts.answering import (
     NO_RISK,
     act,
     answer,
+    change_setting,
     events,
     known_app,
     no_need,
@@ -144,6 +145,32 @@ def test_a_push_that_waits_outlasts_a_new_risk():
     answer(lesson, "h" * 9)
     wait(lesson, 60)
     assert lesson.changes(student_id="ana")[-2:] == ["UPDATED", "PUSHED"]
+
+
+def test_the_time_for_which_a_push_waits_does_not_delay_the_next_one():
+    limits = ("alert.push_budget", "1"), ("alert.push_again_after", "30s")
+    lesson = known_app(*NO_RISK, *NO_PATTERNS, *limits)
+    for student in ("cem", "ana"):
+        answer(lesson, "xxxxx", student=student)
+    answer(lesson, "o", every_s=35, student="ben")
+    wait(lesson, 5)
+    assert pushes(lesson, student_id="ana") == []
+    change_setting(lesson, "alert.push_budget", "9")
+    wait(lesson, 5)
+    no_need(lesson)
+    answer(lesson, "xxxxx")
+    assert pushes(lesson, student_id="ana") == [HIGH, HIGH]
+
+
+def test_a_push_that_waits_comes_at_the_end_of_a_snooze():
+    lesson = known_app(*NO_RISK, ("alert.push_budget", "1"))
+    for student in ("cem", "ana"):
+        answer(lesson, "xxxxx", student=student)
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=90_000)
+    wait(lesson, 85)
+    assert pushes(lesson, student_id="ana") == []
+    wait(lesson, 5)
+    assert pushes(lesson, student_id="ana") == [HIGH]
 
 
 def test_an_alert_that_has_fallen_to_medium_is_escalated():

@@ -8,6 +8,7 @@ from tests.state.alerts.answering import (
     NO_RISK,
     answer,
     known_app,
+    no_need,
     severity,
 )
 from tests.state.metrics.lessons import ROOM
@@ -46,6 +47,25 @@ def test_a_listed_alert_that_rises_keeps_its_start_and_its_visit():
     assert severity(lesson) == HIGH
     (alert,) = row(lesson).alerts
     assert (alert.start_ms, alert.visit_ms) == (listed_ms, listed_ms + 2_000)
+
+
+def test_an_alert_keeps_the_time_of_its_first_visit():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    first_ms = lesson.now_ms
+    for _ in range(2):
+        lesson.do(record_intervention=VISIT)
+        lesson.advance(2_000)
+    ana = row(lesson)
+    assert (len(ana.visits), [each.visit_ms for each in ana.alerts]) == (2, [first_ms])
+
+
+def test_an_alert_ends_in_the_record_when_a_teacher_closes_it():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    lesson.advance(2_000)
+    no_need(lesson)
+    assert [each.end_ms for each in row(lesson).alerts] == [lesson.now_ms]
 
 
 @pytest.mark.parametrize("rule", ["on", "off"])

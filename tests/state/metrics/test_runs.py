@@ -134,3 +134,18 @@ def test_a_malformed_batch_in_a_run_is_refused_alone():
     ]  # fmt: skip
     results = lesson.do(publish_metrics={"batches": batches}).publish.results
     assert [each.reason for each in results] == ["INVALID_ARGUMENT", "INVALID_ARGUMENT", ""]
+
+
+def test_a_batch_in_a_run_is_refused_alone_for_an_impossible_time():
+    lesson = Lesson()
+    lesson.publish([("click", 1, lesson.now_ms)])
+    head = {"source_id": "ana-reading", "source_epoch": 1, "student_id": "ana"}
+    batches = [
+        {
+            **head, "app_name": "reading", "sequence": 2 + at,
+            "columns": [{"metric_type": name, "time_offsets_ms": data, "values_micro": bytes(8)}],
+        }
+        for at, (name, data) in enumerate([("click", bytes(8)), ("scroll", b"\x7f" * 8)])
+    ]  # fmt: skip
+    results = lesson.do(publish_metrics={"batches": batches}).publish.results
+    assert [each.reason for each in results] == ["", "INVALID_ARGUMENT"]

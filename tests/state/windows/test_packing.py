@@ -281,3 +281,11 @@ def test_zeros_of_all_types_add_up_also_if_sampling_drops_them() -> None:
     samples = [("error", 0, NOW), ("error", 2, NOW), ("?", 0, NOW), *[("keypress", 0, NOW)] * 40]
     batch = make_batch(samples, sequence=1, sent_at_ms=NOW)
     assert pack_batch(batch, max_future_ms=0, keep_one_in=10).zero_value_count == 41
+
+
+def test_a_zero_of_a_rejected_spelling_is_not_counted() -> None:
+    packed = pack(("error" + "_" * 128, 0, NOW), ("error", 0, NOW))
+    assert ([each.reason for each in packed.rejected], packed.zero_value_count) == (
+        ["TYPE_INVALID"],
+        1,
+    )
