@@ -289,3 +289,7 @@ def test_a_zero_of_a_rejected_spelling_is_not_counted() -> None:
         ["TYPE_INVALID"],
         1,
     )
+
+
+def test_a_tiny_value_is_not_reported_as_unset() -> None:
+    assert pack(("error", 1e-9, NOW)).zero_value_count == 0
