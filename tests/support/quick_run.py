@@ -16,6 +16,8 @@ CI runs every kind of test, and `make long` adds these repetitions:
   on a slow link. `make long` runs every fault on both transports, and each language behind the load
   balancer and on the slow link.
 - Rolling upgrades: CI starts from the oldest and the newest release, `make long` from every one.
+- Releases in between: CI opens the stored data of each. `make long` adds their commands' JSON,
+  the restore of their sealed backups at today's level, and further tests in a browser.
 - Chaos on JetStream: CI injects one fault of each class, `make long` every fault.
 - Random and long-running tests: CI runs the first seeds and short durations. `make long` adds more
   seeds, minutes and days.
