@@ -1,9 +1,11 @@
 """Sleeps and signals: children that no worker claims, and that the cluster completes."""
 
 import pytest
+from gaia.task.v1 import task_pb2
 
-from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE
+from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE, wait_key
 from gaia_grpc.state.tasks import dependencies, explain
+from gaia_grpc.state.tasks.memory import DROPS_PER_FINISH
 from gaia_grpc.state.tasks.record import EARLY_SIGNAL, state_name
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk
@@ -553,3 +555,44 @@ def test_a_child_with_the_payload_of_an_early_signal_shows_the_flows_progress(lo
     log.do(enqueue_child_tasks=log.held(flow, tasks=[child]))
     log.suspend(flow)
     assert log.task(failed.task_id).outcome_used
+
+
+def test_a_sleep_without_a_signal_needs_no_key_but_its_own(log):
+    flow = log.begin()
+    child = {"task_type": "grade", "idempotency_key": wait_key("", "")}
+    log.do(enqueue_child_tasks=log.held(flow, tasks=[child]))
+    assert not log.add_wait(flow, sleep="pause", signal="")
+
+
+def test_signals_for_open_waits_end_at_the_overdraft_of_memory():
+    log = WaitLog(("task.max_mib", "16"))
+    flow, value = log.begin(), b"x" * MAX_SIGNAL_BYTES
+    for _ in range(28):
+        log.enqueue(payload=bytes(1 << 19))
+    names = [f"reply-{number}" for number in range((8 << 20) // MAX_SIGNAL_BYTES)]
+    for name in names:
+        assert not log.add_wait(flow, signal=name)
+    outcomes = [log.send(flow.task_id, value, name) for name in names]
+    assert outcomes.count("stored") * MAX_SIGNAL_BYTES > 5 << 20
+    assert outcomes[-1] == "QUEUE_FULL"
+    assert log.waits(flow.task_id)[wait_key("", names[-1])] == ("SCHEDULED", b"")
+
+
+def test_a_signal_requeues_a_wait_that_was_cancelled_with_its_flow_before_it_completes_it(log):
+    log.cancel_and_requeue(flow_id := log.waiting_flow())
+    assert log.send(flow_id) == "stored"
+    wait = log.task(log.children(flow_id).tasks[0].task_id)
+    assert [each.kind for each in wait.history[-2:]] == [
+        task_pb2.TASK_EVENT_KIND_REQUEUED,
+        task_pb2.TASK_EVENT_KIND_COMPLETED,
+    ]
+
+
+def test_a_signal_for_an_open_wait_drops_as_many_surplus_tasks_as_any_other_finish(log):
+    flow_id = log.waiting_flow()
+    for _ in range(3 * DROPS_PER_FINISH):
+        log.do(cancel_task={"task_id": log.enqueue()})
+    log.do(update_settings={"changes": [{"name": "task.max_finished", "value": "1"}]})
+    before = log.stats().cancelled
+    assert log.send(flow_id) == "stored"
+    assert log.stats().cancelled == before - DROPS_PER_FINISH

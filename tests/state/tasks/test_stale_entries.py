@@ -74,6 +74,14 @@ def test_a_check_that_stands_still_delays_no_task(log, is_restored):
     log.check_times()
 
 
+def test_a_restored_peer_continues_the_check_where_the_others_do(log):
+    twin, known = restored(whole(log.machine)), len(log.entries)
+    log.add_stale_entry()
+    for index, entry in enumerate(log.entries[known:], start=known + 1):
+        twin.apply(index, *entry)
+    assert whole(twin) == whole(log.machine)
+
+
 def test_a_shortened_retention_reaches_checked_and_unchecked_tasks(log):
     log.do(update_settings={"changes": [{"name": "task.retention", "value": "5s"}]})
     for task_id, name in zip(log.ids, TYPES, strict=True):
@@ -124,3 +132,18 @@ def test_below_the_level_of_steps_one_finish_removes_all_stale_entries(monkeypat
         log.do(requeue_task={"task_id": task_id})
         counts.append(len(entries))
     assert counts == [*range(1, 23), 1, 2]
+
+
+def test_a_check_of_types_with_their_own_retention_alone_goes_on_and_loses_no_task(monkeypatch):
+    monkeypatch.setattr(retention, "STALE_AT_LEAST", 0)
+    monkeypatch.setattr(retention, "CHECKS_PER_FINISH", 1)
+    log = Log()
+    log.do(put_task_policy={"task_type": "grade", "retention": {"seconds": 60}})
+    restless, *others = [log.enqueue() for _ in range(4)]
+    for task_id in others:
+        log.do(cancel_task={"task_id": task_id})
+    for _ in range(20):
+        log.do(cancel_task={"task_id": restless})
+        log.do(requeue_task={"task_id": restless})
+    log.advance(61_000)
+    assert [each.task_id for each in log.ask(list_tasks={}).list_tasks.tasks] == [restless]
