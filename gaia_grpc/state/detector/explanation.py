@@ -115,6 +115,8 @@ def explain(findings: Sequence[Finding], found: Estimate, pattern_window_ms: int
         said.add(kind)
         if text:
             words.append(text)
+    if found.by_app and found.reading.wrong > 0 and "failures" not in said:
+        words.append(_failures(found.reading, found))  # the error rate has the weight 0
     if found.by_app and (text := _since_success(found.reading)):
         words.append(text)
     if not words:

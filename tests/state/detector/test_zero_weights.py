@@ -27,6 +27,7 @@ def test_a_failing_student_is_listed_with_the_evidence_of_the_other_features(nam
     answer(lesson, "xhxhxxxx")
     [alert] = standing(lesson)
     assert alert.severity >= MEDIUM
+    assert alert.explanation.count("answers wrong in 5 min") == 1
     found = {each.feature: each.contribution for each in alert.evidence}
     assert [name for name, feature in WEIGHTS.items() if feature not in found] == list(names)
     assert all(found[WEIGHTS[name]] > 0 for name in {"recent_errors", "hints"} - set(names))
