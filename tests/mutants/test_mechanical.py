@@ -172,7 +172,7 @@ def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, 
 
     (tmp_path / "earlier.txt").write_text(f"{lines[2]}\n{lines[4].replace(':10:', ':9:')}")
     code, [error] = mutants(*chosen, "--again", "earlier.txt")
-    assert (code, "has changed or moved: shop/rules.py:9:53" in error) == (2, True)
+    assert (code, "has moved: shop/rules.py:9:53" in error) == (2, True)
 
 
 def test_tests_that_import_another_copy_of_the_code_are_an_error(mutants, tmp_path):

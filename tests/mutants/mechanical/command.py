@@ -25,7 +25,7 @@ PYTEST = (
 )  # fmt: skip
 LISTED = re.compile(r"(\S+\.py):\d+:\d+ [^`]+`.*`")
 """The label of a mutant in an earlier output, with its file."""
-STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM)
+STOP_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
 ALL_KILLED, SOME_REMAIN, ERROR = 0, 1, 2
 
 
@@ -60,7 +60,7 @@ def run(options: argparse.Namespace) -> int:
     labels = {mutant.label for mutant in files.mutants}
     for match in LISTED.finditer(listed or ""):
         if Path(match[1]) in lines and match[0] not in labels:
-            return _fail(f"not applied, because its line has changed or moved: {match[0]}")
+            return _fail(f"not applied, because its line is not chosen, or has moved: {match[0]}")
     if not files.mutants:
         return _fail("the chosen lines have no mutants")
     tests = options.tests or _test_folders(mutant.path for mutant in files.mutants)
@@ -69,7 +69,8 @@ def run(options: argparse.Namespace) -> int:
     files.install()
     plugin = Plugin(files, options)
     for number in STOP_SIGNALS:
-        signal.signal(number, _interrupt)
+        if signal.getsignal(number) is not signal.SIG_IGN:  # as under `nohup`
+            signal.signal(number, _interrupt)
     pytest.main([*PYTEST, *tests], [plugin])
     if signal.getsignal(signal.SIGTERM) is signal.SIG_IGN:
         return _fail("interrupted")

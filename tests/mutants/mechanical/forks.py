@@ -113,7 +113,8 @@ class _SharedFixtures:
 def _run(tests: Sequence[Limited], active: int | None, folder: str, sender: Connection) -> None:
     os.setpgid(0, 0)  # so that the processes that a test starts end with it
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    for number in (signal.SIGHUP, signal.SIGTERM):
+        signal.signal(number, signal.SIG_DFL)
     fixtures = _SharedFixtures()
     tests[0].item.config.pluginmanager.register(fixtures)
     with open(os.devnull, "wb") as nothing:
