@@ -13,15 +13,17 @@ from collections import Counter, defaultdict
 from collections.abc import MutableSequence
 
 import pytest
+from gaia.cluster.v1.cluster_pb2 import ListLogEntriesRequest
 from google.protobuf.message import Message
 
+from gaia_grpc.services import waits
 from gaia_grpc.services.access.rights import APP, READER, TEACHER, WORKER
 from gaia_grpc.services.port.error_table import CallFailed
 from gaia_grpc.services.registry import METHODS
 from gaia_grpc.state.access import rules
 from tests.services.test_calls_without_grpc import Headers
 from tests.services.two_worlds.requests import Requests
-from tests.services.two_worlds.worlds import CALLERS, two_worlds
+from tests.services.two_worlds.worlds import CALLERS, PATHS, two_worlds
 
 FIRST_SEED = int(os.environ.get("GAIA_RIGHTS_SEED", "1"))
 MAX_SEEDS = 5
@@ -166,3 +168,12 @@ async def test_it_finds_a_write_that_is_not_judged_by_its_records(tmp_path, monk
     async with two_worlds(tmp_path, TEACHER) as worlds:
         with pytest.raises(AssertionError, match=r"hidden things|things of others"):
             await explore(worlds, FIRST_SEED)
+
+
+async def test_a_slow_write_makes_no_difference_between_the_worlds(tmp_path, monkeypatch):
+    async with two_worlds(tmp_path, READER) as worlds:
+        for world, writes in zip(worlds, (1e9, 0), strict=True):
+            monkeypatch.setattr(waits, "ACCEPT_WRITES", writes)
+            await world._work("w1")
+        request = ListLogEntriesRequest(page_size=1_000)
+        assert await compare(worlds, PATHS["ListLogEntries"], request) == "OK"

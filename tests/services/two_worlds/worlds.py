@@ -10,11 +10,13 @@ from 6a a moment ago, ben took an app there, and abe, eli and zoe have left kim'
 
 from contextlib import asynccontextmanager
 from itertools import count
+from unittest.mock import patch
 
 from gaia.command.v1 import query_pb2
 from gaia.join.v1.join_pb2 import LookUpCodeResponse
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.services import waits
 from gaia_grpc.services.access.rights import APP, READER, TEACHER, WORKER
 from gaia_grpc.services.registry import METHODS, PublicServices
 from tests.services.test_calls_without_grpc import Headers
@@ -329,9 +331,11 @@ class World:
 async def two_worlds(folder, role):
     worlds = [World(folder / str(second), role, second) for second in (False, True)]
     try:
-        for world in worlds:
-            await world.build()
-        yield worlds
+        # After a slow write, the claims of only one world would ask for more time to accept.
+        with patch.object(waits, "MAX_ACCEPT_S", 0):
+            for world in worlds:
+                await world.build()
+            yield worlds
     finally:
         for world in worlds:
             await world.services.close(1.0)
