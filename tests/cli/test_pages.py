@@ -35,7 +35,7 @@ import pytest
 from gaia_grpc.services.registry import SERVICES
 from gaia_grpc.testing import Cluster
 from tests.cli.test_up import READY, free_base_port, up
-from tests.support.forked_commands import gaia_program
+from tests.support.forked_commands import gaia_program, run_python
 from tests.support.pages import Example, examples, name_of, pages
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
@@ -69,8 +69,6 @@ class Reader:
     addresses: list[str]
     """In the order of `PORTS`."""
     credentials: str = ""
-    program: str = sys.executable
-    """`gaia` is in its folder."""
 
     def follow(self, name):
         of_page = examples(PAGES[name].read_text(encoding="utf-8"))
@@ -102,7 +100,7 @@ def test_examples_of_a_page_print_its_output(name: str, tmp_path: Path) -> None:
     with Cluster(peers=3, settings=PATIENT, secure=name in SECURE) as cluster:
         peer_addresses = [cluster.peer(each).peer_address for each in cluster.node_ids]
         addresses = [*cluster.addresses, *peer_addresses]
-        Reader(tmp_path, addresses, cluster.credentials, gaia_program()).follow(name)
+        Reader(tmp_path, addresses, cluster.credentials).follow(name)
 
 
 def test_no_example_assumes_an_id_that_the_cluster_chooses():
@@ -147,9 +145,7 @@ def run(reader: Reader, example: Example) -> str:
     for there, here in zip(shown, real, strict=True):
         code = code.replace(there, here)
     command = ["bash", "-c", f"{KEEP_VARIABLES}\n{code}"]
-    if example.language == "python":
-        command = [sys.executable, "-c", code]
-    programs = [Path(each).parent for each in (reader.program, sys.executable, GRPCURL) if each]
+    programs = [Path(each).parent for each in (gaia_program(), sys.executable, GRPCURL) if each]
     options = {
         "cwd": folder,
         "env": {
@@ -165,9 +161,12 @@ def run(reader: Reader, example: Example) -> str:
     }
     if code.endswith("# Ctrl-C\n"):
         return until_printed(command, lambda found: matches(example.printed, found), **options)
-    done = subprocess.run(command, timeout=PATIENCE_S, check=False, **options)
-    if example.language == "python" and done.returncode:
-        pytest.fail(f"{example.code}\nends with\n\n{done.stderr}")
+    if example.language == "python":
+        done = run_python("-c", code, timeout=PATIENCE_S, **options)
+        if done.returncode:
+            pytest.fail(f"{example.code}\nends with\n\n{done.stderr}")
+    else:
+        done = subprocess.run(command, timeout=PATIENCE_S, check=False, **options)
     found = done.stdout
     for there, here in zip(shown, real, strict=True):
         found = found.replace(here, there)

@@ -9,9 +9,9 @@ import random
 import re
 import signal
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -20,7 +20,7 @@ from gaia.answer.v1 import answer_pb2
 from gaia_grpc.classroom.papers import TOPICS, write_papers
 from gaia_grpc.client import Client
 from gaia_grpc.testing.process import PORT_RANGE
-from tests.support.forked_commands import gaia_program
+from tests.support.forked_commands import gaia_program, start_python, start_usual_python
 from tests.support.patience import PATIENCE_S
 from tests.support.worker_process import graded
 
@@ -51,9 +51,9 @@ def free_base_port() -> int:
 class Running:
     """A running `gaia up` and its output so far."""
 
-    def __init__(self, *arguments: str) -> None:
-        self.process = subprocess.Popen(
-            [sys.executable, "-u", "-m", "gaia_grpc", "up", *arguments],
+    def __init__(self, arguments, start) -> None:
+        self.process = start(
+            *("-m", "gaia_grpc", "up", *arguments),
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,
@@ -77,14 +77,18 @@ class Running:
 
 
 @contextmanager
-def up(*arguments: str) -> Iterator[Running]:
-    running = Running(*arguments)
+def up(*arguments: str, start=start_usual_python) -> Iterator[Running]:
+    running = Running(arguments, start)
     try:
         yield running
     finally:
         if running.process.returncode is None:
             running.process.send_signal(signal.SIGTERM)
             running.finish()
+
+
+forked_up = partial(up, start=start_python)
+"""It and its servers are forks. test_pages.py starts them the usual way."""
 
 
 def gaia(cluster: str, *arguments: str) -> str:
@@ -106,7 +110,7 @@ def test_a_second_run_goes_on_with_the_same_data(tmp_path: Path) -> None:
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "data"), "--no-web")
     options += ("--no-grader",)
     cluster = ",".join(f"127.0.0.1:{base + place}" for place in range(3))
-    with up(*options, "--set", "task.max_retries=7") as first:
+    with forked_up(*options, "--set", "task.max_retries=7") as first:
         printed = first.read_until(READY)
         assert printed.startswith("starting 3 peers ...\n")
         assert f"export GAIA_CLUSTER={cluster}" in printed
@@ -116,14 +120,14 @@ def test_a_second_run_goes_on_with_the_same_data(tmp_path: Path) -> None:
         task_id = gaia(cluster, "tasks", "enqueue", "keep").split()[0]
         assert gaia(cluster, "settings", "get", "task.max_retries") == "7\n"
         logs = {path: path.stat().st_size for path in (tmp_path / "data").glob("n*.log")}
-        with up("--base-port", str(free_base_port()), *options[2:]) as other:
+        with forked_up("--base-port", str(free_base_port()), *options[2:]) as other:
             assert other.finish() == 1
         assert other.text.startswith(f"error: a cluster runs in {tmp_path / 'data'}/ already")
         assert {path: path.stat().st_size for path in logs} == logs
         first.process.send_signal(signal.SIGINT)
         assert first.finish() == 0
         assert first.text.endswith("stopped; the next `gaia up` continues with the same data\n")
-    with up(*options) as second:
+    with forked_up(*options) as second:
         second.read_until(READY)
         assert task_id in gaia(cluster, "tasks", "list", "--type", "keep")
         assert gaia(cluster, "settings", "get", "task.max_retries") == "7\n"
@@ -133,7 +137,7 @@ def test_a_second_run_goes_on_with_the_same_data(tmp_path: Path) -> None:
 def test_a_killed_peer_is_told_and_started_again_where_asked(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "data"), "--restart")
-    with up(*options) as running:
+    with forked_up(*options) as running:
         printed = running.read_until(READY)
         assert re.search(r"^teachers  http://127.0.0.1:\d+/#", printed, re.M)
         pid = re.search(r"^n2 .* pid (\d+)", printed, re.M)
@@ -148,7 +152,7 @@ def test_a_killed_peer_is_told_and_started_again_where_asked(tmp_path: Path) -> 
 def test_how_a_killed_peer_comes_back_and_what_the_lost_majority_means(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "data"), "--no-grader")
-    with up(*options, "--no-web") as running:
+    with forked_up(*options, "--no-web") as running:
         printed = running.read_until(READY)
         pids = dict(re.findall(r"^(n\d) .* pid (\d+)", printed, re.M))
         os.kill(int(pids["n2"]), signal.SIGKILL)
@@ -163,7 +167,7 @@ def test_how_a_killed_peer_comes_back_and_what_the_lost_majority_means(tmp_path:
 def test_a_peer_that_cannot_start_ends_it_with_one_line(tmp_path: Path) -> None:
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path), "--set", "no.such=1")
-    with up(*options, "--peers", "1") as running:
+    with forked_up(*options, "--peers", "1") as running:
         assert running.finish() == 1
     lines = [line for line in running.text.splitlines() if line.startswith("error: ")]
     assert len(lines) == 1
@@ -176,7 +180,7 @@ def test_a_secure_cluster_stays_secure(tmp_path: Path) -> None:
     data = tmp_path / "data"
     options = ("--base-port", str(free_base_port()), "--data-dir", str(data), "--no-grader")
     for more in (["--secure"], []):
-        with up(*options, *more) as running:
+        with forked_up(*options, *more) as running:
             printed = running.read_until(READY)
             assert f"export GAIA_CREDENTIALS={data / 'operator.json'}" in printed
             token = json.loads((data / "operator.json").read_text())["token"]
@@ -201,7 +205,7 @@ async def test_its_grader_marks_answers_as_the_teacher_marks_others(tmp_path, se
     base, data = free_base_port(), tmp_path / "data"
     options = ["--base-port", str(base), "--data-dir", str(data), "--no-web", "--peers", "1"]
     papers = write_papers(1, 30, [f"s{number}" for number in range(30)])
-    with up(*options, *["--secure"] * secure) as running:
+    with forked_up(*options, *["--secure"] * secure) as running:
         pid = int(re.search(r"^grader .* pid (\d+)", running.read_until(READY), re.M)[1])
         credentials = data / "operator.json" if secure else None
         async with Client.connect(
@@ -250,12 +254,12 @@ def test_a_cluster_on_jetstream_keeps_its_engine_and_data(tmp_path: Path) -> Non
     base = free_base_port()
     options = ("--base-port", str(base), "--data-dir", str(tmp_path / "my dätä"), "--no-web")
     options += ("--no-grader",)
-    with up(*options, "--peers", "1", "--engine", "jetstream") as first:
+    with forked_up(*options, "--peers", "1", "--engine", "jetstream") as first:
         assert first.read_until(READY).count("  nats-server") == 3
         task_id = gaia(f"127.0.0.1:{base}", "tasks", "enqueue", "keep").split()[0]
-    with up(*options, "--engine", "raft") as other:
+    with forked_up(*options, "--engine", "raft") as other:
         assert other.finish() == 2
     assert "holds a cluster on jetstream" in other.text
-    with up(*options, "--peers", "1") as second:
+    with forked_up(*options, "--peers", "1") as second:
         second.read_until(READY)
         assert task_id in gaia(f"127.0.0.1:{base}", "tasks", "list")

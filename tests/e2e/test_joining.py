@@ -7,7 +7,6 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -16,7 +15,7 @@ import pytest
 
 from gaia_grpc.testing import free_ports, peer_environment
 from gaia_grpc.testing.guard import GUARD
-from tests.support.forked_commands import gaia_program
+from tests.support.forked_commands import gaia_program, start_python
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
@@ -39,8 +38,8 @@ class Machine:
 
     def serve(self, *arguments: str) -> None:
         with self.log.open("wb") as log:
-            self.process = subprocess.Popen(
-                [sys.executable, "-m", "gaia_grpc", "serve", *arguments],
+            self.process = start_python(
+                *("-m", "gaia_grpc", "serve", *arguments),
                 cwd=self.folder,
                 env=peer_environment(),
                 stdout=log,

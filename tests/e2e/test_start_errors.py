@@ -5,13 +5,13 @@ from __future__ import annotations
 import socket
 import sqlite3
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 
 from gaia_grpc.testing import free_ports, peer_environment
 from gaia_grpc.testing.plugin import MakeCluster
+from tests.support.forked_commands import run_python, start_python
 from tests.support.patience import PATIENCE_S
 
 
@@ -27,8 +27,8 @@ class Serve:
         self.data_dir = directory / "n1"
         self.more: list[str] = ["--bootstrap"]
 
-    def command(self) -> list[str]:
-        command = [sys.executable, "-m", "gaia_grpc", "serve", "--node-id", self.node_id]
+    def arguments(self) -> list[str]:
+        command = ["-m", "gaia_grpc", "serve", "--node-id", self.node_id]
         command += ["--listen", self.client_address, "--peer-listen", self.peer_address]
         for peer in self.peers:
             command += ["--peer", peer]
@@ -36,14 +36,7 @@ class Serve:
 
     def run_to_its_end(self) -> tuple[int, str]:
         """Waits for the end; returns (exit code, last line of stderr)."""
-        done = subprocess.run(
-            self.command(),
-            env=peer_environment(),
-            capture_output=True,
-            text=True,
-            timeout=PATIENCE_S,
-            check=False,
-        )
+        done = run_python(*self.arguments(), env=peer_environment(), timeout=PATIENCE_S)
         assert "Traceback" not in done.stderr, done.stderr
         lines = [line for line in done.stderr.splitlines() if line.strip()]
         errors = [line for line in lines if line.startswith("error: ")]
@@ -126,8 +119,8 @@ def test_peers_with_different_lists_found_nothing(tmp_path: Path) -> None:
     second.peers = [*both, f"n3={free_address()}"]
     second.data_dir = tmp_path / "b" / "n2"
     running = [
-        subprocess.Popen(
-            peer.command(),
+        start_python(
+            *peer.arguments(),
             env=peer_environment(),
             stdout=subprocess.DEVNULL,
             stderr=subprocess.PIPE,
