@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Callable
 
 import pytest
@@ -10,6 +9,7 @@ import pytest
 from gaia_grpc.cli import connect
 from gaia_grpc.cli.main import main
 from gaia_grpc.testing import Cluster
+from tests.cli.quick_keys import quick_key
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import _shared_clusters
 
@@ -38,7 +38,4 @@ def gaia(
 @pytest.fixture
 def quick_keys(monkeypatch):
     """scrypt takes a third of a second for each file."""
-    monkeypatch.setattr(
-        "gaia_grpc.storage.sealed_file._key",
-        lambda *parts: hashlib.sha256(b"".join(parts)).digest(),
-    )
+    monkeypatch.setattr("gaia_grpc.storage.sealed_file._key", quick_key)

@@ -17,6 +17,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.testing.guard import GUARD
 from gaia_grpc.tls.certificates import make_ca, make_key, make_peer_certificate
 from tests.support.certificates import now
+from tests.support.pages import ROOT
 
 NAME = "gaia.oak.example"
 URL = f"https://{NAME}" if os.geteuid() == 0 else f"https://{NAME}:8443"
@@ -41,11 +42,11 @@ class Done(NamedTuple):
 
 
 class Machine:
-    def __init__(self, folder, host):
+    def __init__(self, folder, host, server):
         self.host, self.root = host, folder / host
         self._share, self._systemctl = folder / "share", folder / f"systemctl-{host}"
-        script = Path(__file__).with_name("systemctl.py")
-        line = shlex.join([sys.executable, "-IS", str(script), str(self.root)])
+        program = (sys.executable, "-SP", "-m", "tests.cli.init.systemctl")
+        line = shlex.join(["env", f"PYTHONPATH={ROOT}", *program, server, str(self.root)])
         self._systemctl.write_text(f'#!/bin/sh\nexec {line} "$@"\n')
         self._systemctl.chmod(0o755)
         self._watched = set()
@@ -143,17 +144,19 @@ class Machine:
 def _runs_below(pid, root):
     """Returns whether the process is still that of a unit: a freed id may be another's."""
     try:
-        texts = (Path(f"/proc/{pid}/{name}").read_bytes() for name in ("cmdline", "environ"))
-        return any(bytes(root) in text for text in texts)
+        return Path(f"/proc/{pid}/fd/1").readlink().is_relative_to(root.resolve())  # its log
     except OSError:
         return False
 
 
-def make_machines(folder, count):
-    """Returns machines whose addresses no other test has, so that all can use the usual ports."""
+def make_machines(folder, count, server=""):
+    """Returns machines whose addresses no other test has, so that all can use the usual ports.
+
+    With the socket of a `command_server`, their units are its forks and have quick keys.
+    """
     draw = random.SystemRandom()
     network = f"127.{draw.randrange(2, 250)}.{draw.randrange(250)}"
-    return [Machine(folder, f"{network}.{11 + number}") for number in range(count)]
+    return [Machine(folder, f"{network}.{11 + number}", server) for number in range(count)]
 
 
 def answering(monkeypatch, *answers):

@@ -1,7 +1,8 @@
-"""A stand-in for systemctl: `systemctl.py ROOT VERB [UNIT]` runs the units below ROOT.
+"""A stand-in for systemctl: `systemctl SERVER ROOT VERB [UNIT]` runs the units below ROOT.
 
 It runs a unit's own command lines with its drop-ins, environment files and credentials. It knows
-nothing of users and the sandbox; tests/systemd has those.
+nothing of users and the sandbox; tests/systemd has those. If SERVER is not empty, it is the socket
+of a `command_server`, whose forks run `gaia` with quick keys.
 """
 
 import os
@@ -15,7 +16,9 @@ import sys
 import time
 from pathlib import Path
 
-ROOT, VERB = Path(sys.argv[1]), sys.argv[2]
+from tests.support.command_fork import start_fork
+
+SERVER, ROOT, VERB = sys.argv[1], Path(sys.argv[2]), sys.argv[3]
 NAME = sys.argv[-1]
 STATE = ROOT / "run/units"
 PID, LOG = STATE / f"{NAME}.pid", STATE / f"{NAME}.log"
@@ -45,6 +48,13 @@ def stop():
     PID.unlink(missing_ok=True)
 
 
+def run(command, **options):
+    program, *words = command
+    if SERVER and program == str(Path(sys.executable).with_name("gaia")):
+        return start_fork(SERVER, ["-m", "tests.cli.quick_keys", *words], **options)
+    return subprocess.Popen(command, **options)
+
+
 def start():
     if NAME.endswith(".timer"):
         PID.write_text("")
@@ -72,9 +82,7 @@ def start():
         variables["NOTIFY_SOCKET"] = f"@{manager.getsockname()[1:].decode()}"
         place = {"cwd": unit.get("WorkingDirectory", "/"), "umask": int(unit["UMask"], 8)}
         streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log}
-        process = subprocess.Popen(
-            command, env=variables, start_new_session=True, **place, **streams
-        )
+        process = run(command, env=variables, start_new_session=True, **place, **streams)
         if unit.get("Type") == "oneshot":
             return process.wait()
         PID.write_text(str(process.pid))
@@ -103,7 +111,7 @@ def main():
         print(*LOG.read_text().splitlines()[-10:], sep="\n")
         return 0
     with (STATE / "calls").open("a") as calls:
-        print(*sys.argv[2:], file=calls)
+        print(*sys.argv[3:], file=calls)
     if VERB == "enable":
         assert "[Install]" in UNIT.read_text()
         ENABLED.parent.mkdir(exist_ok=True)
