@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -36,7 +37,7 @@ def test_each_link_leads_to_a_file_and_heading(name: str) -> None:
             continue
         file, _, anchor = target.partition("#")
         path = (ROOT / name).parent / file if file else ROOT / name
-        if not path.exists() or (anchor and anchor not in anchors(path.read_text("utf-8"))):
+        if not path.exists() or (anchor and anchor not in anchors(path)):
             broken.append(target)
     assert broken == []
 
@@ -108,9 +109,10 @@ def test_faults_of_commands_are_noticed() -> None:
         assert fault_of(f"make proto && {bad}") == fault_of(f"{bad} && pytest") == fault_of(bad)
 
 
-def anchors(text: str) -> list[str]:
+@cache
+def anchors(page: Path) -> list[str]:
     """The anchors that a page's headings get on code hosts."""
-    headings = re.findall(r"^#+ (.+)$", FENCED.sub("", text), re.M)
+    headings = re.findall(r"^#+ (.+)$", FENCED.sub("", page.read_text("utf-8")), re.M)
     return [re.sub(r"[^\w\- ]", "", each.lower()).replace(" ", "-") for each in headings]
 
 

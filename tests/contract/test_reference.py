@@ -92,6 +92,7 @@ def test_comments_stay_text_in_markdown():
 
 @pytest.mark.slow
 @pytest.mark.uncounted
+@pytest.mark.usefixtures("no_collections")
 def test_the_page_of_the_sdk_has_every_public_name():
     page = sdk_page(ROOT)
     headings = set(re.findall(r"^#+ (.+)$", page, re.M))

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import fnmatch
 import re
-from fnmatch import fnmatch
+from functools import cache
 
 import pytest
 
@@ -21,10 +22,12 @@ SCENARIOS = tuple(
 )
 
 
+@cache
 def names() -> list[str]:
     return [test.rpartition("::")[2] for test in named_tests()]
 
 
+@cache
 def table() -> list[str]:
     return [line for page in pages() for line in page.read_text(encoding="utf-8").splitlines()]
 
@@ -44,9 +47,13 @@ def test_each_name_in_the_table_is_a_test_or_a_file_of_tests() -> None:
 def matches(pattern: str) -> bool:
     """Whether a test or a file of tests has this name; `N` stands for a number."""
     last = pattern.rpartition("/")[2]
+    return bool(fnmatch.filter(known_names(), last.replace("_N_", "_[0-9]*_")))
+
+
+@cache
+def known_names() -> list[str]:
     files = {path.name for path in (ROOT / "tests").rglob("test_*.py")}
-    known = [*files, *(file.removesuffix(".py") for file in files), *names()]
-    return any(fnmatch(name, last.replace("_N_", "_[0-9]*_")) for name in known)
+    return [*files, *(file.removesuffix(".py") for file in files), *names()]
 
 
 def test_each_subject_has_its_files() -> None:
