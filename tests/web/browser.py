@@ -27,6 +27,7 @@ from playwright.async_api import (
 
 from gaia_grpc.web.app import STATIC
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 
 AXE = Path(AXE_FILE_PATH).read_text(encoding="utf-8")
 SHELL = "chromium-headless-shell"
@@ -39,6 +40,9 @@ QUIET = (
     "--no-first-run",
 )
 """Chromium asks its maker's hosts for news otherwise."""
+SHORT_LIVED = "--js-flags=--no-opt --no-maglev --single-threaded --min-semi-space-size=16"
+"""A page lives for seconds, in which optimizing compilers cost more than they save."""
+NARROW_AND_DARK, WIDE_AND_LIGHT = (390, "dark"), (1440, "light")
 UNWRAPPED_TEXTS = """[...document.querySelectorAll("[data-languages] body *")]
     .flatMap(({ childNodes }) => (childNodes.length > 1 ? [...childNodes] : []))
     .filter((node) => node instanceof Text && node.data.trim())
@@ -68,7 +72,7 @@ async def launch(playwright, *flags, path=None) -> Browser:
     variables = {**os.environ, "LC_ALL": "en_US.UTF-8"}
     return await playwright.chromium.launch(
         executable_path=path or find_chromium(),
-        args=[*QUIET, "--disable-gpu", *flags],
+        args=[*QUIET, "--disable-gpu", SHORT_LIVED, *flags],
         env=variables,
     )
 
@@ -148,12 +152,12 @@ async def use_sources(page):
 
 
 async def find_violations(page):
-    """Returns what axe-core finds. It would also describe each element that passes a rule."""
+    """Returns what axe-core finds. It would also describe each element that passes a rule, and
+    work out selectors that no test reads."""
     if await page.evaluate("!window.axe"):
         await page.evaluate(AXE)
-    return await page.evaluate(
-        "axe.run({ resultTypes: ['violations'] }).then((result) => result.violations)"
-    )
+    options = {"resultTypes": ["violations"], "selectors": False}
+    return await page.evaluate("async (options) => (await axe.run(options)).violations", options)
 
 
 async def check_translation(page: Page) -> None:
@@ -164,13 +168,21 @@ async def check_translation(page: Page) -> None:
     assert not labels, f"a translator would change the names or answers in {labels}"
 
 
-async def check_access(page: Page) -> None:
-    """Checks with axe-core that everybody can use the page as it is now: wide and light, narrow and
-    dark. Also checks that the page can be translated."""
+async def set_look(page, width, scheme):
+    await page.set_viewport_size({"width": width, "height": 900})
+    await page.emulate_media(color_scheme=scheme)
+
+
+async def check_access(page: Page, *, also_wide: bool = False) -> None:
+    """Checks with axe-core that everybody can use the page as it is now, and that it can be
+    translated.
+
+    CI checks it narrow and dark. `make long` and `also_wide` add wide and light, which is how the
+    page is left.
+    """
     await check_translation(page)
-    for width, scheme in ((390, "dark"), (1440, "light")):
-        await page.set_viewport_size({"width": width, "height": 900})
-        await page.emulate_media(color_scheme=scheme)
+    for width, scheme in few((NARROW_AND_DARK, WIDE_AND_LIGHT), 2 if also_wide else 1):
+        await set_look(page, width, scheme)
         found = await find_violations(page)
         serious = [
             (each["id"], [node["html"] for node in each["nodes"]])
@@ -178,3 +190,4 @@ async def check_access(page: Page) -> None:
             if each["impact"] in {"serious", "critical"}
         ]
         assert not serious, f"{width} {scheme}: {serious}"
+    await set_look(page, *WIDE_AND_LIGHT)

@@ -1,4 +1,4 @@
-"""One cluster, two web processes and one browser for all tests of a module."""
+"""One cluster, one web process and one browser for all tests of a module."""
 
 from __future__ import annotations
 
@@ -9,8 +9,7 @@ import pytest
 import pytest_asyncio
 
 from gaia_grpc.client import Client
-from gaia_grpc.testing import Cluster
-from tests.web.support import WebProcess, web_processes
+from gaia_grpc.testing import Cluster, WebProcess
 
 pytest.register_assert_rewrite(
     "tests.web.sets.two_lessons.devices", "tests.web.sets.two_lessons.figures"
@@ -23,22 +22,28 @@ class Site:
 
     cluster: Cluster
     client: Client
-    webs: list[WebProcess]
+    web: WebProcess
     browser: object
 
-    def link(self, path: str, web: int = 0) -> str:
+    def link(self, path: str) -> str:
         """Returns the address of a page with the token that it needs."""
-        tokens = self.webs[web].tokens
+        tokens = self.web.tokens
         token = tokens.operator if path.startswith("/cluster") else tokens.teacher
-        return f"{self.webs[web].origin}{path}#{token}"
+        return f"{self.web.origin}{path}#{token}"
+
+
+@pytest.fixture(scope="module")
+def peer_count():
+    """A module whose pages show the peers overrides this."""
+    return 1
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Site]:
+async def site(peer_count) -> AsyncIterator[Site]:
     pytest.importorskip("playwright.async_api")
     from tests.web.browser import open_browser
 
-    async with open_browser() as browser, Cluster(3) as cluster:
-        with web_processes(cluster.addresses, tmp_path_factory.mktemp("web"), 2) as webs:
+    async with open_browser() as browser, Cluster(peer_count) as cluster:
+        with WebProcess(cluster.addresses) as web:
             async with Client.connect(cluster.addresses) as client:
-                yield Site(cluster, client, webs, browser)
+                yield Site(cluster, client, web, browser)

@@ -7,11 +7,14 @@ import re
 from pathlib import Path
 
 import pytest
+import pytest_asyncio
 
 pytest.importorskip("playwright.async_api")
 
 from playwright.async_api import expect
 
+from gaia_grpc.client import Client
+from gaia_grpc.testing import Cluster
 from tests.support.patience import PATIENCE_S
 from tests.web import stage
 from tests.web.browser import check_access, visit
@@ -168,7 +171,7 @@ async def test_axe_finds_nothing_serious_on_small_pages_and_in_empty_classes(sit
             ("/about", "About these pages"),
             ("/class/nobody", "Who are you?"),
         ):
-            await page.goto(site.webs[0].origin + path)
+            await page.goto(site.web.origin + path)
             await expect(page.locator("h1").first).to_have_text(text)
             await check_access(page)
         await page.get_by_role("button", name="kim").click()
@@ -181,7 +184,7 @@ async def test_axe_finds_nothing_serious_on_the_board(site: Site) -> None:
     async with visit(site.browser, site.link("/class/5b"), "kim") as kim:
         page = kim.page
         await expect(page.locator(".next .first h2")).to_have_text("Lena")  # she has asked
-        await check_access(page)
+        await check_access(page, also_wide=True)
         await page.get_by_role("button", name="More").click()
         await check_access(page)
         await page.get_by_role("button", name="Close").click()
@@ -193,9 +196,16 @@ async def test_axe_finds_nothing_serious_on_the_board(site: Site) -> None:
         await check_access(page)
 
 
-async def test_a_visit_takes_two_taps_and_other_teachers_see_it(site: Site, tmp_path: Path) -> None:
+@pytest_asyncio.fixture(loop_scope="module")
+async def site_of_three(site):
+    """The same browser, with three peers and no web process."""
+    async with Cluster(3) as cluster, Client.connect(cluster.addresses) as client:
+        yield Site(cluster, client, None, site.browser)
+
+
+async def test_a_visit_takes_two_taps_and_other_teachers_see_it(site_of_three, tmp_path):
     """Meanwhile the leader and the web process of one teacher are killed; no page is reloaded."""
-    client = site.client
+    site, client = site_of_three, site_of_three.client
     await put_class(site, "tap", "ana", "ben", "coco", name="Tap class")
     await work(client, "ana", "tap", "correct")
     with web_processes(site.cluster.addresses, tmp_path, 2) as webs:

@@ -48,11 +48,7 @@ async def school(tmp_path_factory):
     folder = tmp_path_factory.mktemp("school")
     (folder / "names.csv").write_text("id,name\ns-1,Ana Berg\ns-2,Ana Cruz\ns-3,Ben Ott\n")
     (folder / "doors.toml").write_text('names = "names.csv"')
-    # The headless shell shows no notifications.
-    async with (
-        open_browser(full=True) as browser,
-        open_doors(secure=True, peers=1, webs=0) as doors,
-    ):
+    async with open_browser() as browser, open_doors(secure=True, peers=1, webs=0) as doors:
         await doors.start_web(doors=folder / "doors.toml")
 
         async def add_class(classroom, teacher, *students):
@@ -177,7 +173,10 @@ async def test_the_teacher_is_told_without_a_name_until_the_class_falls_silent(s
         )
 
     link = f"{school.origin}/about"
-    async with visit(school.browser, link, permissions=["notifications"]) as tess:
+    async with (
+        open_browser(full=True) as browser,  # the headless shell shows no notifications
+        visit(browser, link, permissions=["notifications"]) as tess,
+    ):
         page = tess.page
         await page.add_init_script(DEVICE)
         await relay(page, later)

@@ -60,6 +60,11 @@ DROP_CHANGES = """() => {
 }"""
 
 
+@pytest.fixture(scope="module")
+def peer_count():
+    return 3
+
+
 async def fail_tasks(client: Client, task_type: str, *errors: str, error_type: str = "") -> None:
     """Lets tasks fail for good, one for each error."""
     for _ in errors:
@@ -86,7 +91,7 @@ async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None
         await expect(page.locator(".why li")).to_have_text(
             ["2 page … is emptyFor example: page 3 is emptyTry 2 again", f"1 {wicked}Try 1 again"]
         )
-        await check_access(page)
+        await check_access(page, also_wide=True)
         await page.get_by_role("link", name="page … is empty").click()
         await expect(page.locator(".error")).to_have_text(["page 4 is empty", "page 3 is empty"])
         await page.go_back()

@@ -13,8 +13,9 @@ from tests.web.browser import find_chromium, launch
 
 
 @asynccontextmanager
-async def open_school(file, port):
-    chromium = find_chromium(full=True)  # the headless shell does not block third-party cookies
+async def open_school(file, port, *, with_frames=False):
+    """Only frames have third-party cookies, which the headless shell does not block."""
+    chromium = find_chromium(full=with_frames)
     async with open_doors(secure=True, webs=0) as doors, async_playwright() as playwright:
         browser, web = await asyncio.gather(
             launch(playwright, "--test-third-party-cookie-phaseout", path=chromium),

@@ -54,7 +54,7 @@ async def school(tmp_path_factory):
     ):
         table = lms.enter_by_hand("lms", origin)
         file.write_text(f'public_url = "{origin}"\n{table}\n[lti.apart]\nseparate_groups = true')
-        async with open_school(file, port) as school:
+        async with open_school(file, port, with_frames=True) as school:
             school.lms, school.moodle, school.canvas = lms, moodle, canvas
             yield school
 
