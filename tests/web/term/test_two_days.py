@@ -3,7 +3,6 @@
 import asyncio
 import itertools
 import re
-import sys
 import time
 from collections import Counter
 from datetime import UTC, datetime
@@ -19,11 +18,13 @@ from playwright.async_api import expect
 
 from gaia_grpc.client import Client
 from gaia_grpc.testing import free_ports
-from gaia_grpc.testing.process import PROGRAM, peer_environment
+from gaia_grpc.testing.process import peer_environment
 from tests.support.doors import open_doors
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import check_access, open_browser
 from tests.web.lesson import until
+from tests.web.sets.weekly import SHIFTED
 from tests.web.signin.provider import log_in, running_provider
 from tests.web.support import open_socket
 from tests.web.term.pages import download, expect_rows, expect_tiles
@@ -31,12 +32,6 @@ from tests.web.term.pages import download, expect_rows, expect_tiles
 pytestmark = pytest.mark.e2e
 
 MINUTE_MS, DAY_MS = 60_000, 86_400_000
-PEER = """
-import os, runpy, time
-from gaia_grpc.node.clock import SystemClock
-SystemClock.wall_ms = lambda _: time.time_ns() // 1_000_000 + int(os.environ.get("AHEAD_MS", 0))
-runpy.run_module("gaia_grpc", run_name="__main__")
-"""
 CLASSES = ("5b", "6a", "6b", "7a", "7c", "8a")
 NAMES = {
     "ana": "Ana Berg", "anc": "Ana Cruz", "ben": "Ben Ott", "cem": "Cem Ay", "dua": "Dua Roy",
@@ -265,11 +260,11 @@ async def test_a_teacher_reads_yesterdays_summary_and_each_figure_is_what_happen
     with running_provider(provider_port, f"{origin}/signin/done"):
         async with (
             open_browser() as browser,
-            open_doors(secure=True, peers=3, webs=0, program=("-c", PEER)) as doors,
+            open_doors(secure=True, peers=3, webs=0, program=SHIFTED) as doors,
         ):
             cluster, students = doors.cluster, Students(doors.client)
             importing = await asyncio.create_subprocess_exec(
-                sys.executable, *PROGRAM, "classrooms", "import", tmp_path / "export", "--yes",
+                gaia_program(), "classrooms", "import", tmp_path / "export", "--yes",
                 "--cluster", ",".join(cluster.addresses),
                 env=peer_environment({"GAIA_CREDENTIALS": str(cluster.credentials)}),
             )  # fmt: skip
@@ -285,7 +280,7 @@ async def test_a_teacher_reads_yesterdays_summary_and_each_figure_is_what_happen
             await page.goto("about:blank")
             students.ahead_ms = DAY_MS
             for node_id in cluster.node_ids:
-                cluster.set_environment(node_id, {"AHEAD_MS": str(DAY_MS)})
+                cluster.set_environment(node_id, {"PEER_WALL_SHIFT_S": str(DAY_MS // 1_000)})
             await cluster.aio.restart(*cluster.node_ids)
             await page.goto(origin)
             await second_day(page, students, wait_ms)

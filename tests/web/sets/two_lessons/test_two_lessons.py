@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import asyncio
 import os
-import sys
 from contextlib import suppress
 from datetime import UTC, datetime
 
@@ -21,8 +20,9 @@ from gaia.answer.v1 import answer_pb2
 from playwright.async_api import expect
 
 from gaia_grpc.testing import web_process
-from gaia_grpc.testing.process import PROGRAM, peer_environment
+from gaia_grpc.testing.process import peer_environment
 from tests.support.doors import open_doors
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 from tests.support.ports import free_port
 from tests.web.browser import open_browser
@@ -32,6 +32,7 @@ from tests.web.sets.two_lessons import figures, script
 from tests.web.sets.two_lessons.devices import Chromium, Program, press
 from tests.web.sets.two_lessons.figures import shows
 from tests.web.sets.two_lessons.script import DRAFTS, EVENING, NAMES, PLANS, QUESTIONS
+from tests.web.sets.weekly import SHIFTED
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
@@ -41,9 +42,9 @@ AT_ONCE = 6 if LONG else len(NAMES)
 """Students whom the test moves at a time. All their browsers share one machine."""
 SETTINGS = ON | {"detector.min_activity": "1h"}
 """Otherwise the detector's estimates would begin on a slow machine, and not on a quick one."""
-AHEAD = """
+WEB_AHEAD = """
 import os, runpy, sys, time
-real_ns, ahead_ns = time.time_ns, int(os.environ.get("AHEAD_MS", 0)) * 1_000_000
+real_ns, ahead_ns = time.time_ns, int(os.environ["AHEAD_MS"]) * 1_000_000
 time.time_ns = lambda: real_ns() + ahead_ns
 def seconds():  # gRPC compares its deadlines with the real clock
     is_ours = sys._getframe(1).f_globals.get("__name__", "").startswith("gaia_grpc.web")
@@ -120,10 +121,10 @@ class School:
         await self.laptop.switch_off()
         await asyncio.to_thread(self.doors.webs[-1].stop)
         for node_id in cluster.node_ids:
-            cluster.set_environment(node_id, {"AHEAD_MS": str(self.ahead_ms)})
+            cluster.set_environment(node_id, {"PEER_WALL_SHIFT_S": str(hours * 3_600)})
         await asyncio.to_thread(cluster.restart, *cluster.node_ids, timeout=PATIENCE_S)
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(web_process, "PROGRAM", ("-c", AHEAD))
+            patch.setattr(web_process, "PROGRAM", ("-c", WEB_AHEAD))
             patch.setenv("AHEAD_MS", str(self.ahead_ms))
             await self.doors.start_web(port=self.http.base_url.port)
 
@@ -303,7 +304,7 @@ async def delete_amelie(school):
     page = await school.show("sets", school.set.set_id)
     await expect(page.locator(".sheet")).to_contain_text(script.PENGUINS)
     command = await asyncio.create_subprocess_exec(
-        sys.executable, *PROGRAM, "classrooms", "forget-student", her_id, "--yes",
+        gaia_program(), "classrooms", "forget-student", her_id, "--yes",
         "--cluster", ",".join(cluster.addresses),
         env=peer_environment({"GAIA_CREDENTIALS": str(cluster.credentials)}),
     )  # fmt: skip
@@ -328,7 +329,7 @@ async def delete_amelie(school):
 
 
 async def test_a_class_goes_on_the_next_day_and_each_figure_agrees_with_its_hand_ins():
-    options = {"peers": 3, "webs": 0, "program": ("-c", AHEAD), "settings": SETTINGS}
+    options = {"peers": 3, "webs": 0, "program": SHIFTED, "settings": SETTINGS}
     # A kept connection may be closed just when it is used; a browser then asks again by itself.
     calls = {"limits": httpx.Limits(max_keepalive_connections=0), "timeout": PATIENCE_S}
     origin = f"http://127.0.0.1:{free_port()}"
