@@ -8,6 +8,7 @@ import gzip
 import json
 import shutil
 import struct
+import subprocess
 import sys
 import zlib
 from pathlib import Path
@@ -30,6 +31,7 @@ from tests.support.doors import PUBLISH, Chunks, batch, fetch, open_doors
 from tests.support.node import run_tool
 from tests.support.pages import ROOT
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 from tests.web.lesson import app_site
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
@@ -59,8 +61,16 @@ async def doors():
     assert SECRET not in doors.web.output
 
 
+@pytest.fixture(scope="module")
+def schema(tmp_path_factory):
+    """Each call of `buf` would otherwise compile the `.proto` files again."""
+    image = tmp_path_factory.mktemp("schema") / "image.binpb"
+    subprocess.run([BUF, "build", "-o", image], cwd=ROOT, check=True, timeout=PATIENCE_S)
+    return image
+
+
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def call(doors, tmp_path_factory):
+async def call(doors, schema, tmp_path_factory):
     """Calls an RPC by connect-web, from a page of another site."""
     pytest.importorskip("playwright.async_api")
     from tests.web.browser import open_browser
@@ -68,8 +78,8 @@ async def call(doors, tmp_path_factory):
     folder = tmp_path_factory.mktemp("connect-web")
     plugin = {"local": "protoc-gen-es", "out": str(folder), "opt": "target=js", "strategy": "all"}
     template = {"version": "v2", "plugins": [plugin]}
-    inner = [f"--exclude-path=protos/gaia/{name}" for name in ("command", "raft")]
-    run_tool(BUF, "generate", "--template", json.dumps(template), *inner, cwd=ROOT)
+    inner = [f"--exclude-path=gaia/{name}" for name in ("command", "raft")]
+    run_tool(BUF, "generate", schema, "--template", json.dumps(template), *inner, cwd=ROOT)
     (folder / "services.js").write_text(
         "".join(
             f'export {{ {name.title()}Service }} from "./gaia/{name}/v1/{name}_pb.js";\n'
@@ -127,10 +137,12 @@ async def test_every_rpc_is_served_or_left_out_by_name():
 async def test_connect_web_gets_from_every_rpc_what_grpc_gets(doors, call):
     answered, task = set(), (await doors.client.tasks.enqueue("tutor")).task
     requests = {**REQUESTS, "WatchOutput": {"taskId": task.task_id}}
-    for path, method in METHODS.items():
+    for place, (path, method) in enumerate(METHODS.items()):
         request = requests.get(method.name, {})
         expected = await over_grpc(doors, path, request)
-        for encoding in ENCODINGS:
+        # Unary RPCs share their code, so in CI they take turns in the encodings.
+        in_turn = ENCODINGS[place % 3 :] + ENCODINGS[: place % 3]
+        for encoding in ENCODINGS if method.server_streaming else few(in_turn, 1):
             outcome = await call(encoding, path, request)
             assert (outcome["code"], outcome.get("reason")) == expected, (path, encoding, outcome)
             if outcome["code"]:
@@ -172,10 +184,10 @@ async def test_a_caller_gets_only_its_rpcs_and_its_tasks_over_http(doors, call):
 
 
 @pytest.mark.parametrize("protocol", ["connect", "grpcweb"])
-async def test_buf_curl_calls_and_reads_a_stream(doors, protocol, tmp_path):
+async def test_buf_curl_calls_and_reads_a_stream(doors, schema, protocol, tmp_path):
     async def curl(path, request):
         process = await asyncio.create_subprocess_exec(
-            BUF, "curl", "--schema", ROOT, "--protocol", protocol, "-d", json.dumps(request),
+            BUF, "curl", "--schema", schema, "--protocol", protocol, "-d", json.dumps(request),
             "-H", f"Authorization: Bearer {doors.operator_token}", f"{doors.web.origin}/api{path}",
             stdout=asyncio.subprocess.PIPE, stderr=asyncio.subprocess.STDOUT,
             env={"HOME": str(tmp_path)},

@@ -6,6 +6,7 @@ pytest.importorskip("playwright.async_api")
 
 from playwright.async_api import expect
 
+from tests.support.quick_run import few
 from tests.web.browser import visit
 from tests.web.sets.test_lesson_pages import GO
 
@@ -39,7 +40,7 @@ SAVE_AS_OTHER_TAB = """(plans) => {
 }"""
 
 
-@pytest.mark.parametrize("address", ["/sets/5b", "/class/5b/answers", "/term/5b"])
+@pytest.mark.parametrize("address", few(["/sets/5b", "/class/5b/answers", "/term/5b"], 1))
 async def test_a_change_arrives_just_after_the_teacher_has_left_the_board(site, address):
     await site.client.classrooms.put("5b", teacher_ids=["kim"], student_ids=["ana", "ben"])
     async with visit(site.browser, site.link("/class/5b"), "kim") as teacher:
