@@ -23,7 +23,7 @@ import ctypes, signal, sys
 from gaia_grpc.cli.main import main
 
 def block_the_loop(*_):
-    libc = ctypes.PyDLL(None)  # keeps the GIL; and no signal interrupts the wait for a mutex
+    libc = ctypes.{library}(None)  # no signal interrupts the wait for a mutex
     mutex = ctypes.create_string_buffer(64)
     libc.pthread_mutex_init(mutex, None)
     libc.pthread_mutex_lock(mutex)
@@ -129,12 +129,19 @@ def test_a_cluster_without_a_leader_gives_the_reason_of_each_peer(cluster3: Clus
     assert re.search(r"n3 is \w+ in term \d+; knows no leader; does not reach n1, n2", reasons)
 
 
-def test_a_test_that_times_out_shows_where_a_blocked_peer_is_stuck(tmp_path: Path) -> None:
-    (tmp_path / "blocking_peer.py").write_text(BLOCKING_PEER)
+@pytest.mark.parametrize(
+    ("library", "shown"),
+    [("CDLL", "in block_the_loop"), ("PyDLL", "holds the GIL. `py-spy dump --pid ")],
+    ids=["without the GIL", "with the GIL"],
+)
+def test_a_test_that_times_out_shows_where_a_blocked_peer_is_stuck(
+    tmp_path: Path, library: str, shown: str
+) -> None:
+    (tmp_path / "blocking_peer.py").write_text(BLOCKING_PEER.format(library=library))
     output = run_pytest(tmp_path, HANGING_TEST)
     assert "Timeout (>0.2s)" in output, output
     stacks = output.partition("gaia stacks")[2]
-    assert "in block_the_loop" in stacks, output
+    assert shown in stacks, output
     assert not is_running(int(re.findall(r"n1 \(pid (\d+)\)", stacks)[0]))
     assert not list((tmp_path / "tmp").glob("gaia-*"))
 
