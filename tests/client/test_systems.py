@@ -6,10 +6,12 @@ import asyncio
 import os
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 import pytest
 
+from gaia_grpc.client.process.systems import elapsed_ns
 from tests.client.conftest import Connect
 from tests.client.fake_peer import FakePeer
 from tests.client.test_buffer import Store
@@ -62,3 +64,12 @@ def test_commands_that_run_peers_say_which_systems_they_need(command: str, tmp_p
     assert done.returncode == 1
     assert b"peers run on Linux and macOS" in done.stderr
     assert done.stderr.count(b"\n") == 1
+
+
+@pytest.mark.skipif(not hasattr(time, "CLOCK_BOOTTIME"), reason="needs the name to compare with")
+def test_the_clock_needs_no_name_that_some_builds_of_python_lack(monkeypatch) -> None:
+    boot_clock = time.CLOCK_BOOTTIME
+    monkeypatch.delattr(time, "CLOCK_BOOTTIME")
+    monkeypatch.setattr(time, "clock_gettime_ns", {boot_clock: 42}.get)
+    monkeypatch.setattr(sys, "platform", "linux")
+    assert elapsed_ns() == 42
