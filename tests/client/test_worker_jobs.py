@@ -207,9 +207,17 @@ async def test_how_a_handler_ends_is_what_the_cluster_is_told(
     assert line.startswith(told)
 
 
+def record_with_task_id(*arguments, **options):
+    record = logging.LogRecord(*arguments, **options)
+    record.task_id = "-"
+    return record
+
+
+@pytest.mark.parametrize("factory", [logging.LogRecord, record_with_task_id])
 async def test_a_dead_letter_is_told_with_its_traceback(
-    peers: Peers, connect: Connect, caplog: pytest.LogCaptureFixture
+    peers: Peers, connect: Connect, caplog: pytest.LogCaptureFixture, monkeypatch, factory
 ) -> None:
+    monkeypatch.setattr(logging, "_logRecordFactory", factory)
     queue = Queue(peers[0], "t1")
     worker = Worker(await connect(peers[0]), name="w")
 

@@ -112,7 +112,7 @@ async def test_an_exit_in_a_subtask_fails_only_its_attempt(peers, connect, way):
         else:
             (task := asyncio.create_task(coroutine := leave())).cancel()
             await asyncio.wait({task})
-            raise ValueError(f"{task in created} {coroutine.cr_frame}")
+            raise ValueError(f"{task in created} {coroutine.cr_frame} {'leave()' in repr(task)}")
 
     worker.task("essay")(lambda job: b"A")
     loop.set_task_factory(earlier_factory)
@@ -122,5 +122,5 @@ async def test_an_exit_in_a_subtask_fails_only_its_attempt(peers, connect, way):
     await running
     assert loop.get_task_factory() is earlier_factory
     loop.set_task_factory(None)
-    expected = "ValueError: True None" if way == "cancelled" else "an exit: SystemExit(2)"
+    expected = "ValueError: True None True" if way == "cancelled" else "an exit: SystemExit(2)"
     assert expected in queue.failures[0].traceback

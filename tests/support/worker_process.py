@@ -32,6 +32,10 @@ class WorkerProcess:
             self.text += (await self.process.communicate())[0].decode()
         return self.process.returncode
 
+    async def stop(self):
+        self.process.terminate()
+        assert await self.finish() == 0, self.text
+
 
 @asynccontextmanager
 async def worker_process(cluster, *arguments, cwd=None, until=READY, **variables):

@@ -13,6 +13,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
+from gaia_grpc.client._handlers._django import watch_connections
 from gaia_grpc.client._handlers._threads import ThreadPool, Work
 
 MAX_CALLS = min(32, (os.cpu_count() or 1) + 4)
@@ -22,6 +23,9 @@ MAX_CALLS = min(32, (os.cpu_count() or 1) + 4)
 class Call(Future[Any]):
     """A future that notices a cancellation that comes too late."""
 
+    has_failed = False
+    """Whether the function has raised, or its caller has left while it ran."""
+
     def __init__(self, function: Work, on_left: Callable[[Call], object]) -> None:
         """`on_left` is called, in any thread, if the function runs on without its caller."""
         super().__init__()
@@ -30,6 +34,7 @@ class Call(Future[Any]):
     def cancel(self) -> bool:
         is_cancelled = super().cancel()
         if not is_cancelled and self.running():
+            self.has_failed = True
             self._on_left(self)
         return is_cancelled
 
@@ -38,7 +43,9 @@ class Call(Future[Any]):
             try:
                 self.set_result(self._function())
             except BaseException as error:
+                self.has_failed = True
                 self.set_exception(error)
+                del self  # the traceback has this frame, and would keep itself alive
 
 
 def call_on_loop(pool: ThreadPool, function: Callable[..., object], *arguments: object) -> None:
@@ -53,27 +60,47 @@ def abandon(pool: ThreadPool, call: Call) -> None:
     pool.on_abandoned(ended)
 
 
+def _keeping_iterators(function: Work) -> object:
+    """The thread closes Django's old connections next, but a later call may read on from one."""
+    connections = watch_connections()
+    result = function()
+    for each in connections:
+        each.leave_to_cursors()
+    return result
+
+
 class DefaultExecutor(ThreadPoolExecutor):
     """Serves `asyncio.to_thread`. Abandoned calls neither fill it nor delay the process's end.
 
     It uses nothing of its base class, which asyncio requires.
     """
 
-    def __init__(self, on_abandoned: Callable[[asyncio.Future[Any]], None]) -> None:
+    def __init__(
+        self,
+        on_abandoned: Callable[[asyncio.Future[Any]], None],
+        loop: asyncio.AbstractEventLoop | None = None,
+    ) -> None:
+        """It must be created in the loop's thread. The loop need not run yet."""
         super().__init__()
-        self._pool = ThreadPool(MAX_CALLS, on_abandoned)
+        self._pool = ThreadPool(MAX_CALLS, on_abandoned, loop)
+        self._loop_thread = threading.get_ident()
         self._waiting: deque[Call] = deque()
         self._running: set[Call] = set()
         self._is_idle = threading.Event()
         self._is_idle.set()
 
     def submit(self, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
+        # Sentry and OpenTelemetry pass their context on by patching the `submit` of the base class.
+        work = partial(contextvars.copy_context().run, function, *args, **kwargs)
         call = Call(
-            partial(function, *args, **kwargs), partial(call_on_loop, self._pool, self._leave)
+            partial(_keeping_iterators, work), partial(call_on_loop, self._pool, self._leave)
         )
         self._is_idle.clear()
         self._waiting.append(call)
-        call_on_loop(self._pool, self._start_calls)
+        if threading.get_ident() == self._loop_thread:
+            self._start_calls()
+        else:
+            call_on_loop(self._pool, self._start_calls)
         return call
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
@@ -97,12 +124,13 @@ class DefaultExecutor(ThreadPoolExecutor):
             return
 
         def on_end() -> None:
+            thread.is_spoiled |= call.has_failed
             self._pool.give_back(thread)
             self._running.discard(call)
             self._start_calls()
 
         self._running.add(call)
-        thread.run(call.run, contextvars.Context(), on_end)
+        thread.run(call.run, contextvars.Context(), on_end, self._pool.loop)
 
     def _leave(self, call: Call) -> None:
         if call in self._running:

@@ -6,6 +6,7 @@ import contextvars
 import sys
 from collections.abc import Awaitable, Callable
 from contextlib import nullcontext
+from typing import Any
 
 from gaia_grpc.client._handlers._hooks import Hook
 
@@ -16,6 +17,16 @@ def has_scopes() -> bool:
     """Returns whether the program has initialized Sentry, in release 2 or later."""
     is_initialized = getattr(sys.modules.get(SENTRY_MODULE), "is_initialized", None)
     return is_initialized is not None and bool(is_initialized())
+
+
+def asyncio_integration() -> Any:
+    """Returns Sentry's `AsyncioIntegration` if the program has chosen it, otherwise None."""
+    if "sentry_sdk.integrations.asyncio" not in sys.modules:
+        return None
+    sentry = sys.modules[SENTRY_MODULE]
+    owner = sentry.get_client() if has_scopes() else getattr(sentry, "Hub", None)
+    owner = getattr(owner, "current", owner)  # release 1 has only hubs
+    return None if owner is None else owner.get_integration("asyncio")
 
 
 class SentryScope:

@@ -17,6 +17,7 @@ from gaia_grpc.testing.process import free_ports
 from tests.support.patience import PATIENCE_S
 
 DEBIAN = "usr/lib/postgresql/*/bin/initdb"
+MAX_CONNECTIONS = 24
 UNPACKED = Path(__file__).parents[3] / ".cache/readers"
 AS_NOBODY = """
 import os, pwd, sys
@@ -77,7 +78,8 @@ class Server:
             "-p",
             str(self.port),
         ]
-        self._process = subprocess.Popen([*command, "-h", "127.0.0.1", "-k", ""], **self._options)
+        command += ["-h", "127.0.0.1", "-k", "", "-N", str(MAX_CONNECTIONS)]
+        self._process = subprocess.Popen(command, **self._options)
         deadline = time.monotonic() + PATIENCE_S
         while True:
             try:
@@ -96,7 +98,8 @@ class Server:
     def query(self, text):
         address = f"host=127.0.0.1 port={self.port} user=postgres"
         with psycopg.connect(address) as connection:
-            return connection.execute(text).fetchone()[0]
+            cursor = connection.execute(text)
+            return cursor.fetchone()[0] if cursor.description else None
 
 
 @contextmanager

@@ -1,9 +1,11 @@
 """Tasks for the manual's recipe for SQLAlchemy, which the test saves as the module `recipe`."""
 
 import asyncio
+import gc
 
 import sqlalchemy
 from recipe import Session, app, save
+from sqlalchemy.orm import scoped_session
 
 from gaia_grpc.app import step
 from gaia_grpc.client import current_job
@@ -45,3 +47,22 @@ async def retried(essay: str) -> None:
 def create(table: str) -> None:
     with Session.begin() as session:
         session.execute(sqlalchemy.text(f"create table {table}"))
+
+
+scoped = scoped_session(Session)
+gc.disable()  # as in an idle worker, no collection comes by chance
+
+
+def mark(student: str) -> None:
+    scoped.execute(sqlalchemy.text("insert into marks values (:student)"), {"student": student})
+    if student.startswith("rejected"):
+        raise ValueError(student)
+    scoped.commit()
+
+
+app.task("save")(mark)
+
+
+@app.task("save_in_step")
+async def save_in_step(student: str) -> None:
+    await step("mark", mark, student)
