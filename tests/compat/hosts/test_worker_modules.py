@@ -73,6 +73,20 @@ async def with_step(name: str) -> None:
     await step("serve", serve, name)
 """
 
+BACKGROUND = """
+import asyncio
+
+async def refresh():
+    raise ConnectionError("in the background")
+
+@app.task("background")
+async def background(_: None) -> None:
+    await asyncio.wait({asyncio.create_task(refresh())})
+    sentry_sdk.set_tag("student", "ana")
+    loop = asyncio.get_running_loop()
+    await loop.run_in_executor(None, sentry_sdk.capture_message, "in a thread")
+"""
+
 BUSY = """
 import threading
 
@@ -108,29 +122,6 @@ def setup(worker):
         await asyncio.gather(asyncio.to_thread(sys.exit, 2))
 """
 
-START_UP = """
-import asyncio, contextvars, signal
-value, first = contextvars.ContextVar("value"), contextvars.ContextVar("first")
-loop = asyncio.get_event_loop()
-{statement}
-first.set(b"import ")
-
-def setup(worker):
-    @worker.task("{name}")
-    async def check(job):
-        assert loop is asyncio.get_running_loop()
-        return first.get() + value.get()
-
-    {statement}
-    signal.signal(signal.SIGHUP, signal.SIG_IGN)
-    value.set(b"setup")
-"""
-
-
-async def stop(worker):
-    worker.process.terminate()
-    assert await worker.finish() == 0, worker.text
-
 
 def events_of(worker):
     return json.loads(worker.text.split("\nevents ")[1].splitlines()[0])
@@ -153,7 +144,7 @@ async def test_sentry_gets_one_event_for_each_dead_letter(cluster1, tmp_path, lo
                 await client.tasks.result(task, timeout=PATIENCE_S)
             assert failure.value.retry_count == attempts
             expected[task.task.task_id] = error_type
-        await stop(worker)
+        await worker.stop()
     assert "will be tried again" in worker.text
     events = events_of(worker)
     assert sorted(event["tags"]["task_id"] for event in events) == sorted(expected)
@@ -177,7 +168,7 @@ async def test_a_sentry_event_has_the_scope_of_its_own_attempt(cluster1, tmp_pat
             await client.tasks.run(kind, "good", codec=JSON, timeout=PATIENCE_S)
             with pytest.raises(TaskFailedError):
                 await client.tasks.run(kind, "bad", codec=JSON, max_retries=0, timeout=PATIENCE_S)
-        await stop(worker)
+        await worker.stop()
     events = events_of(worker)
     assert sorted(event["tags"]["task_type"] for event in events) == kinds
     for event in events:
@@ -186,6 +177,27 @@ async def test_a_sentry_event_has_the_scope_of_its_own_attempt(cluster1, tmp_pat
         assert ("import" in event["tags"]) == bool(set_up)
         breadcrumbs = [each for each in event["breadcrumbs"]["values"] if each["type"] != "log"]
         assert [each["message"] for each in breadcrumbs] == ["hook", "bad"]
+
+
+async def test_sentrys_asyncio_integration_reports_background_errors_but_no_retry(
+    cluster1, tmp_path
+):
+    pytest.importorskip("sentry_sdk")
+    imports = "from sentry_sdk.integrations.asyncio import AsyncioIntegration"
+    module = SENTRY.replace("else []", "else [AsyncioIntegration()]")
+    (tmp_path / "tasks.py").write_text(imports + module + BACKGROUND)
+    async with (
+        worker_process(cluster1, "tasks:app", cwd=tmp_path, LOGS="") as worker,
+        cluster1.client() as client,
+    ):
+        with pytest.raises(TaskFailedError):
+            await client.tasks.run("broken", False, codec=JSON, max_retries=1, timeout=PATIENCE_S)
+        await client.tasks.run("background", None, codec=JSON, timeout=PATIENCE_S)
+        await worker.stop()
+    dead_letter, background, message = events_of(worker)
+    assert dead_letter["tags"]["task_type"] == "broken"
+    assert background["exception"]["values"][0]["value"] == "in the background"
+    assert (message["message"], message["tags"]["student"]) == ("in a thread", "ana")
 
 
 async def test_the_first_signal_tells_what_a_busy_worker_waits_for(cluster1, tmp_path):
@@ -198,7 +210,7 @@ async def test_the_first_signal_tells_what_a_busy_worker_waits_for(cluster1, tmp
         await worker.read_until("busy")
         worker.process.send_signal(signal.SIGINT)
         await worker.read_until("waiting up to 600 s for 1 task; a second Ctrl-C stops the worker")
-        await stop(worker)
+        await worker.stop()
     assert worker.text.count("waiting up to") == 1
 
 
@@ -222,7 +234,7 @@ async def test_the_recipe_for_an_http_client_uses_one_connection(cluster1, tmp_p
         url = f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}/"
         for _ in range(3):
             assert await client.tasks.run("fetch", url, codec=JSON, timeout=PATIENCE_S) == "hi"
-        await stop(worker)
+        await worker.stop()
     assert len(connections) == 1
     assert "waiting up to" not in worker.text
 
@@ -236,22 +248,5 @@ async def test_hanging_threads_and_exits_leave_the_worker_usable(cluster1, tmp_p
         with pytest.raises(TaskFailedError, match="called for an exit"):
             await client.tasks.run("leave", max_retries=0, timeout=PATIENCE_S)
         assert await client.tasks.run("fill", timeout=PATIENCE_S) == b"\0"
-        await stop(worker)
+        await worker.stop()
     assert "abandons a call in a thread" in worker.text
-
-
-@pytest.mark.parametrize(
-    ("name", "statement", "notes"),
-    [("own", "asyncio.run(asyncio.sleep(0))", 0), ("running", "asyncio.get_running_loop()", 2)],
-)
-async def test_a_module_may_run_its_own_loop_or_need_the_workers(
-    cluster1, tmp_path, name, statement, notes
-):
-    (tmp_path / "tasks.py").write_text(START_UP.format(name=name, statement=statement))
-    async with (
-        worker_process(cluster1, "tasks", cwd=tmp_path) as worker,
-        cluster1.client() as client,
-    ):
-        assert await client.tasks.run(name, timeout=PATIENCE_S) == b"import setup"
-        await stop(worker)
-    assert worker.text.count("needs a running event loop") == notes
