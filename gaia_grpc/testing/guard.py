@@ -48,6 +48,12 @@ class Guard:
         """Process id of the helper, if it runs."""
         return None if self._helper is None else self._helper.pid
 
+    @property
+    def descriptor(self) -> int | None:
+        """This process's end of the pipe to the helper, if it runs."""
+        pipe = None if self._helper is None else self._helper.stdin
+        return None if pipe is None else pipe.fileno()
+
     def watch(self, what: int | Path) -> None:
         """Has a process killed or a directory deleted if this process ends before `forget`.
 
