@@ -67,7 +67,7 @@ def released(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.mark.slow
 def test_keep_deletes_the_backups_of_this_cluster_and_no_others(
-    gaia: Gaia, tmp_path: Path, released: Path
+    gaia: Gaia, tmp_path: Path, released: Path, quick_keys
 ) -> None:
     old, new = tmp_path / "old.txt", tmp_path / "new.txt"
     old.write_text("old")

@@ -17,6 +17,7 @@ import pytest
 
 from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia
+from tests.support.forked_commands import start_python
 from tests.support.patience import PATIENCE_S
 
 ERRORS = [{"metricType": "error", "value": 1.0}] * 5
@@ -25,8 +26,8 @@ ERRORS = [{"metricType": "error", "value": 1.0}] * 5
 @contextmanager
 def gaia_process(*arguments: str) -> Iterator[subprocess.Popen[str]]:
     """Runs a command as a process of its own; it needs the fixture `gaia`."""
-    with subprocess.Popen(
-        [sys.executable, "-m", "gaia_grpc", *arguments],
+    with start_python(
+        *("-m", "gaia_grpc", *arguments),
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,

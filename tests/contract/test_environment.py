@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.forked_commands import python_command
 from tests.support.quick_run import CATEGORIES
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -50,7 +51,7 @@ def write(folder, files):
 def run_pytest(folder, *arguments, **variables):
     environment = {k: v for k, v in os.environ.items() if not k.startswith(("PYTEST_", "MAKE"))}
     return subprocess.run(
-        [sys.executable, "-m", "pytest", *arguments],
+        [*python_command(), "-m", "pytest", *arguments],
         cwd=folder,
         env=environment | {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"} | variables,
         input="typed\n",

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import sys
 from asyncio.subprocess import PIPE, Process
 from collections import Counter
 from collections.abc import AsyncIterator
@@ -20,6 +19,7 @@ from tests.chaos.history import Call, History, Outcome
 from tests.chaos.linearizability import Operation, State, Verdict, check
 from tests.chaos.queue_checks import check_intervals, check_tokens
 from tests.e2e.support import eventually, report
+from tests.support.forked_commands import python_command
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 
@@ -35,7 +35,8 @@ TOO_LATE_S = 3.0
 @asynccontextmanager
 async def claimer(name: str, file: Path, addresses: str) -> AsyncIterator[Process]:
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "tests.e2e.claim_process", name, str(file), addresses),
+        *python_command(),
+        *("-m", "tests.e2e.claim_process", name, str(file), addresses),
         cwd=ROOT,
         env=peer_environment(),
         stdin=PIPE,

@@ -25,6 +25,7 @@ from gaia_grpc.testing._conformance._run import (
 from gaia_grpc.testing.process import PORT_SHARES
 from tests.e2e.support import report
 from tests.e2e.test_other_clients import EXAMPLES, ROOT, need
+from tests.support.forked_commands import run_python
 from tests.support.quick_run import few
 
 LANGUAGES = ("node", "go", "python")
@@ -94,14 +95,11 @@ def run_conformance(arguments, transport, faults=CHOSEN_FAULTS):
     variables = {"GAIA_PROTOS": str(ROOT / "protos"), "VIRTUAL_ENV": sys.prefix}
     arguments = [*arguments, "--transport", transport]
     arguments += [f"--only={fault}" for fault in faults]
-    return subprocess.run(
-        [sys.executable, "-m", "gaia_grpc", "conformance", "--json", *arguments],
+    return run_python(
+        *("-m", "gaia_grpc", "conformance", "--json", *arguments),
         cwd=ROOT,
         env=peer_environment({**variables, "PYTEST_XDIST_WORKER": share}),
-        capture_output=True,
-        text=True,
         timeout=TIMEOUT_S,
-        check=False,
     )
 
 

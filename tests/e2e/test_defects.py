@@ -8,7 +8,6 @@ from __future__ import annotations
 import asyncio
 import importlib
 import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -26,6 +25,7 @@ from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from gaia_grpc.testing.process import peer_environment
 from tests.e2e.support import changed_settings, eventually, live_session
+from tests.support.forked_commands import python_command
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 
@@ -79,7 +79,7 @@ def test_defect_9_the_times_fit_and_those_that_do_not_are_named(tmp_path: Path) 
     times = ConsensusConfig()
     assert times.heartbeat_interval_ms == 150
     assert (times.election_timeout_min_ms, times.election_timeout_max_ms) == (300, 500)
-    command = [sys.executable, "-m", "gaia_grpc", "serve", "--node-id", "n1", "--bootstrap"]
+    command = [*python_command(), "-m", "gaia_grpc", "serve", "--node-id", "n1", "--bootstrap"]
     command += ["--listen", "127.0.0.1:1", "--peer-listen", "127.0.0.1:2"]
     command += ["--peer", "n1=127.0.0.1:2", "--data-dir", str(tmp_path / "data")]
     wrong = {"GAIA_CONSENSUS_HEARTBEAT_INTERVAL_MS": "500"}

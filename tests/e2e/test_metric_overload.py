@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import sys
 import time
 from asyncio.subprocess import PIPE, Process
 from collections.abc import AsyncIterator
@@ -16,6 +15,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import eventually, report
+from tests.support.forked_commands import python_command
 from tests.support.metric_flood import BATCHES_PER_CALL, METRICS_PER_BATCH
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
@@ -36,7 +36,7 @@ SLOW_ELECTIONS = {
 async def flood(address: str) -> AsyncIterator[Process]:
     """Sends metrics to one peer from a process of its own, until its input ends."""
     process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "tests.support.metric_flood", address, str(FLOOD_CALLS)),
+        *(*python_command(), "-m", "tests.support.metric_flood", address, str(FLOOD_CALLS)),
         stdin=PIPE,
         stdout=PIPE,
     )

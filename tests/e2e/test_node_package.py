@@ -7,7 +7,6 @@ import shlex
 import shutil
 import signal
 import subprocess
-import sys
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 
@@ -21,6 +20,7 @@ from gaia_grpc.testing import Cluster, peer_environment
 from gaia_grpc.testing._conformance._run import FAULTS, NO_ROUTE, OPTIONAL_FAULTS
 from tests.compat.interface import program_of, unpack
 from tests.e2e.test_conformance import TIMEOUT_S, run_conformance
+from tests.support.forked_commands import gaia_program
 from tests.support.node import node_modules, run_tool, search_path
 from tests.support.pages import FENCED, ROOT
 from tests.support.patience import PATIENCE_S
@@ -248,9 +248,7 @@ def make_review():
 def add_principal(cluster, folder, role, *options):
     command = ["access", "add", role, "--role", role, "--credentials", cluster.credentials]
     with (path := folder / f"{role}.json").open("w") as file:
-        subprocess.run(
-            [sys.executable, "-m", "gaia_grpc", *command, *options], stdout=file, check=True
-        )
+        subprocess.run([gaia_program(), *command, *options], stdout=file, check=True)
     return str(path)
 
 

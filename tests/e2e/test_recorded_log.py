@@ -12,7 +12,6 @@ import gzip
 import json
 import os
 import subprocess
-import sys
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import UTC, datetime
@@ -26,6 +25,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import report
+from tests.support.forked_commands import python_command
 from tests.support.recorded_data import DATA
 
 LOG = DATA / "cognitive_tutor_algebra_2006_07_sample.tsv.gz"
@@ -89,7 +89,7 @@ def totals_of_file(path: Path) -> tuple[int, Totals]:
 
 def replay(path: Path, speed: int, addresses: tuple[str, ...]) -> dict[str, Any]:
     """Runs `gaia replay`; returns its report."""
-    command = [sys.executable, "-m", "gaia_grpc", "replay", str(path), "--json"]
+    command = [*python_command(), "-m", "gaia_grpc", "replay", str(path), "--json"]
     command += ["--format", "cognitive-tutor", "--speed", str(speed)]
     command += ["--cluster", ",".join(addresses)]
     done = subprocess.run(

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import sys
 from asyncio.subprocess import PIPE
 from itertools import cycle
 from typing import Any
@@ -14,6 +13,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client import Client
 from gaia_grpc.testing.injured import InjuredCluster
 from tests.e2e.support import report
+from tests.support.forked_commands import python_command
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 
@@ -44,8 +44,8 @@ def slow_down(cluster: InjuredCluster) -> None:
 async def hold_class(cluster: InjuredCluster) -> dict[str, Any]:
     """Runs `gaia demo` on the cluster; returns its report."""
     process = await asyncio.create_subprocess_exec(
-        sys.executable, "-m", "gaia_grpc", "demo", *CLASS, "--cluster", ",".join(cluster.addresses),
-        stdout=PIPE, stderr=PIPE,
+        *python_command(), "-m", "gaia_grpc", "demo", *CLASS,
+        "--cluster", ",".join(cluster.addresses), stdout=PIPE, stderr=PIPE,
     )  # fmt: skip
     try:
         output, errors = await process.communicate()

@@ -14,6 +14,7 @@ import pytest
 
 from gaia_grpc.client import connect_blocking
 from tests.e2e import essay_app
+from tests.support.forked_commands import gaia_program, python_command, start_python
 from tests.support.pages import ROOT
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
@@ -37,7 +38,7 @@ def cluster(gaia_cluster, monkeypatch, tmp_path):
 def start_worker(cluster):
     def start(**variables):
         words = ["-m", "gaia_grpc", "worker", "tests.e2e.essay_app:app", f"--concurrency={SLOTS}"]
-        worker = subprocess.Popen([sys.executable, *words], cwd=ROOT, env=os.environ | variables)
+        worker = start_python(*words, cwd=ROOT, env=os.environ | variables)
         stack.enter_context(worker)
         stack.callback(worker.kill)
         return worker
@@ -96,7 +97,7 @@ def test_a_forked_caller_a_schedule_and_the_bytes_of_many_steps(cluster, start_w
 
 
 def test_the_unit_tests_of_the_example_pass():
-    command = [sys.executable, "-m", "pytest", "-n0", "-pno:cacheprovider", "examples/essays"]
+    command = [*python_command(), "-m", "pytest", "-n0", "-pno:cacheprovider", "examples/essays"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert "3 passed" in done.stdout, done
 
@@ -120,7 +121,7 @@ def test_the_examples_web_app_needs_only_the_role_caller(gaia_cluster, tmp_path)
 
     def start(stack, name, rights, *words, **options):
         variables = {"GAIA_CLUSTER": cluster.addresses[0], "GAIA_CREDENTIALS": cluster.credentials}
-        add = [sys.executable, "-m", "gaia_grpc", "access", "add", name, *rights.split()]
+        add = [gaia_program(), "access", "add", name, *rights.split()]
         subprocess.run([*add, "--to", tmp_path], env=os.environ | variables, check=True)
         variables["GAIA_CREDENTIALS"] = tmp_path / f"{name}.json"
         command, folder = [sys.executable, "-m", *words], ROOT / "examples/essays"
@@ -139,7 +140,7 @@ def test_the_examples_web_app_needs_only_the_role_caller(gaia_cluster, tmp_path)
 
 def test_the_agent_recipe_repeats_no_finished_call():
     pytest.importorskip("pydantic_ai")
-    command = [sys.executable, "-m", "pytest", "-n0", "-pno:cacheprovider", "examples/agent"]
+    command = [*python_command(), "-m", "pytest", "-n0", "-pno:cacheprovider", "examples/agent"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert "1 passed" in done.stdout, done
 

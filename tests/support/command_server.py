@@ -15,8 +15,11 @@ import subprocess
 import sys
 import traceback
 from contextlib import suppress
+from functools import cache
 from importlib import import_module
 from types import ModuleType, SimpleNamespace
+
+import typer.main
 
 from gaia_grpc.cli.commands import make_program
 from gaia_grpc.errors import ConfigError
@@ -27,7 +30,7 @@ from tests.support.fork_server import exit_quickly
 MODULES = (
     "gaia_grpc.app", "gaia_grpc.client", "gaia_grpc.server.process", "gaia_grpc.tls.folder",
     "gaia_grpc.tls.ports", "gaia_grpc.web.server", "gaia_grpc.http2.channel",
-    "gaia_grpc.http2.server", "uvloop",
+    "gaia_grpc.http2.server", "uvloop", "pytest",
 )  # fmt: skip
 
 
@@ -66,8 +69,13 @@ def take_over(files, environment, folder, umask, leads_session):
         print(os.getpid(), file=file)
 
 
-def run(option, program, *arguments):
-    """Does what Python does with `-m` or `-c`; returns the exit code."""
+def run(words):
+    """Does what Python does with `[-P] -m MODULE ...` or `-c CODE ...`; returns the exit code."""
+    if words[0] == "-P":
+        del words[0]
+    else:
+        sys.path.insert(0, os.getcwd())
+    option, program, *arguments = words
     sys.argv[:] = [option, *arguments]
     try:
         if option == "-m":
@@ -138,13 +146,15 @@ class Server:
             take_over(files, *surroundings)
             for each in (self._listener, self._signals, self._wakeup, *self._forks):
                 each.close()
-            exit_quickly(run(*arguments))
+            exit_quickly(run(arguments))
         finally:
             os._exit(1)
 
 
 if __name__ == "__main__":
     listener = socket.socket(fileno=int(sys.argv[1]))
+    # As in tests/conftest.py: a fork then finds the annotations of its command evaluated.
+    typer.main.get_params_from_function = cache(typer.main.get_params_from_function)
     make_program()
     for module in MODULES:
         with suppress(ImportError, ConfigError):  # some need an extra

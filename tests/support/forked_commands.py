@@ -54,12 +54,16 @@ def server_address():
     return address
 
 
+def python_command():
+    """Returns what to put before `-m` or `-c`, for a program whose signals don't matter."""
+    return [*CLIENT, address, "-"] if (address := server_address()) else [sys.executable]
+
+
 @cache
 def gaia_program():
     """Returns the path of a program named `gaia`, which is alone in its folder."""
-    forked = usual = shlex.join([sys.executable, "-P", "-m", "gaia_grpc"])
-    if address := server_address():
-        forked = f"{shlex.join([*CLIENT, address])} 9 9>/dev/null -m gaia_grpc"
+    usual = shlex.join([sys.executable, "-P", "-m", "gaia_grpc"])
+    forked = shlex.join([*python_command(), "-P", "-m", "gaia_grpc"])
     program = _make_folder() / "gaia"
     program.write_text(
         f'#!/bin/sh\ncase $1 in {"|".join(LASTING)}) exec {usual} "$@";; esac\nexec {forked} "$@"\n'

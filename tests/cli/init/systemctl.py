@@ -7,16 +7,10 @@ of a `command_server`, whose forks run `gaia` with quick keys.
 
 import os
 import re
-import shlex
-import shutil
 import signal
-import socket
-import subprocess
 import sys
 import time
 from pathlib import Path
-
-from tests.support.command_fork import start_fork
 
 SERVER, ROOT, VERB = sys.argv[1], Path(sys.argv[2]), sys.argv[3]
 NAME = sys.argv[-1]
@@ -49,6 +43,10 @@ def stop():
 
 
 def run(command, **options):
+    import subprocess
+
+    from tests.support.command_fork import start_fork
+
     program, *words = command
     if SERVER and program == str(Path(sys.executable).with_name("gaia")):
         return start_fork(SERVER, ["-m", "tests.cli.quick_keys", *words], **options)
@@ -56,6 +54,12 @@ def run(command, **options):
 
 
 def start():
+    # Most calls start nothing, and these imports would be a third of their time.
+    import shlex
+    import shutil
+    import socket
+    import subprocess
+
     if NAME.endswith(".timer"):
         PID.write_text("")
         return 0
