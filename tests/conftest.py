@@ -50,10 +50,12 @@ from __future__ import annotations
 import gc
 import os
 from collections.abc import Generator
+from functools import cache
 
 import coverage
 import hypothesis
 import pytest
+import typer.main
 from hypothesis.internal.conjecture import providers
 
 pytest_plugins = [
@@ -76,6 +78,9 @@ hypothesis.settings.load_profile("gaia")
 # Hypothesis also tries constants from the code of all loaded modules. The examples of a test would
 # depend on the tests before it, and it takes long to read all that code.
 providers.is_local_module_file = lambda path: False
+
+# Each call of `main` builds its command anew, and would mostly evaluate the same annotations again.
+typer.main.get_params_from_function = cache(typer.main.get_params_from_function)
 
 # gRPC's C core prints a line for each broken connection. Tests break many on purpose.
 os.environ.setdefault("GRPC_VERBOSITY", "NONE")
