@@ -75,5 +75,7 @@ def test_the_stub_scenarios_pass_without_the_patches(tmp_path, monkeypatch):
         return done.stdout
 
     assert run("-c", "import grpc; print(grpc.__version__)").strip() == UNTESTED
-    output = run("-m", "pytest", "-q", "--color=no", "-p", "no:cacheprovider", SCENARIOS)
-    assert re.search(r"^\d+ passed in ", output, re.M), output
+    # The whole class makes the calls of the other scenarios, only more of them.
+    chosen = [SCENARIOS] if os.environ.get("GAIA_LONG") else [SCENARIOS, "-k", "not whole_class"]
+    output = run("-m", "pytest", "-q", "--color=no", "-p", "no:cacheprovider", *chosen)
+    assert re.search(r"^\d+ passed(, 1 deselected)? in ", output, re.M), output

@@ -291,6 +291,8 @@ async def test_alert_subscribers_that_roam_while_leaders_are_killed_get_each_ale
 
 HEALTHY, STALLED, NOISE = 90, 10, 400
 WRITE_TIMEOUT_MS = 2_000
+PACE_S = 0.2
+"""Between two alerts. Without it, the wait for the timeout would keep all cores busy."""
 
 
 async def test_alert_subscribers_that_do_not_read_harm_nobody(gaia_cluster: MakeCluster) -> None:
@@ -325,6 +327,7 @@ async def test_alert_subscribers_that_do_not_read_harm_nobody(gaia_cluster: Make
                     durations.append(loop.time() - began_s)
                     assert {event.alert.student_id for event in events if event} == {student}
                     assert None not in events
+                    await asyncio.sleep(PACE_S)
                     if all_closed_s == math.inf and "SUBSCRIBER_TOO_SLOW" in cluster.log("n1"):
                         # The peer logs only the first of the streams that it closes.
                         all_closed_s = 2 * loop.time() - stalled_s

@@ -13,7 +13,6 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import OutcomeUnknownError, ResourceExhaustedError, UnavailableError
 from gaia_grpc.testing.disk import small_disk_missing
 from gaia_grpc.testing.injured import InjuredCluster
-from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
@@ -26,6 +25,10 @@ def writers(cluster):
     return [name for name, status in cluster.statuses().items() if status.writable]
 
 
+async def until(cluster, condition, what):
+    await asyncio.to_thread(cluster.wait_until, condition, what, PATIENCE_S)
+
+
 async def test_one_full_disk_stops_nothing_and_three_expire_nothing(capsys):
     if why := small_disk_missing():
         pytest.skip(why)
@@ -34,7 +37,7 @@ async def test_one_full_disk_stops_nothing_and_three_expire_nothing(capsys):
         cluster.disks[first].fill()
         while first in writers(cluster):
             await client.tasks.enqueue("essay", os.urandom(100_000))
-        await until(lambda: cluster.leader() != first)
+        await until(cluster, lambda: cluster.leader() != first, "another peer leads")
         lock = (await client.locks.acquire("grades", owner="a", lease=LEASE_S)).lock
 
         for name in DISKS.keys() - {first}:
@@ -59,5 +62,5 @@ async def test_one_full_disk_stops_nothing_and_three_expire_nothing(capsys):
 
         for disk in cluster.disks.values():
             disk.free()
-        await until(lambda: len(writers(cluster)) == len(DISKS))
+        await until(cluster, lambda: len(writers(cluster)) == len(DISKS), "all peers write")
         assert (await client.locks.renew(lock)).lock.fencing_token == lock.fencing_token

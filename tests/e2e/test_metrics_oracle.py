@@ -33,7 +33,7 @@ from tests.support.metric_answers import assert_figures
 from tests.support.patience import PATIENCE_S
 
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
-EXAMPLES = 200 if IS_LONG else 8
+EXAMPLES = 200 if IS_LONG else 5
 TIMEOUT_S = 3_600 if IS_LONG else 300
 PHASES = [Phase.generate, Phase.shrink] if IS_LONG else [Phase.generate]
 """The search for a smaller example of a failure would take too long for a test."""

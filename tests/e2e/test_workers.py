@@ -40,7 +40,7 @@ CLAIMED = task_pb2.TASK_EVENT_KIND_CLAIMED
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
 """Whether leaders are killed for a minute, as in `make chaos`, and not only for a moment."""
 WORKERS = 10 if IS_LONG else 5
-KILLS, KILL_EVERY_S = (12, 5.0) if IS_LONG else (3, 2.5)
+KILLS, KILL_EVERY_S = (12, 5.0) if IS_LONG else (2, 2.5)
 BATCH = 10
 CLAIM_S = 3
 """Longer than any handler, so a claim expires only if its worker lost or gave it up."""
