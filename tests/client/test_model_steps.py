@@ -6,9 +6,9 @@ import subprocess
 import sys
 from dataclasses import dataclass
 from datetime import date
+from importlib import import_module
 from typing import TypeVar
 
-import anthropic
 import httpx2
 import openai
 import pytest
@@ -70,7 +70,8 @@ class Provider:
         options["http_client"] = httpx2.AsyncClient(transport=transport)
         self.openai = openai.AsyncOpenAI(**options)
         self.chat = self.openai.chat.completions
-        self.messages = anthropic.AsyncAnthropic(**options).messages
+        # Its import takes seconds, which each process that only collects this file would pay.
+        self.messages = import_module("anthropic").AsyncAnthropic(**options).messages
 
     def respond(self, request):
         self.calls += 1
@@ -148,7 +149,7 @@ def test_a_new_worker_that_has_only_imported_the_sdks_reads_the_responses():
     assert printed.strip() == str([each.to_dict(warnings=False) for each in responses])
 
 
-@pytest.mark.parametrize(("name", "sdk"), [("create", openai), ("messages", anthropic)])
+@pytest.mark.parametrize(("name", "sdk"), [("create", "openai"), ("messages", "anthropic")])
 async def test_a_flow_catches_the_same_error_after_a_wait(name, sdk):
     provider, seen, store, app = Provider({"error": {"code": "quota"}}, 429), [], {}, App()
 
@@ -159,7 +160,7 @@ async def test_a_flow_catches_the_same_error_after_a_wait(name, sdk):
     async def flow(_: None) -> None:
         try:
             await STEPS[name](provider)
-        except sdk.RateLimitError as error:
+        except import_module(sdk).RateLimitError as error:
             wait = error.response.headers.get("Retry-After")
             seen.append((error.status_code, wait, error.request_id, error.body, repr(error)))
             seen[-1] += (type(error), error.response.text, error.response.json())
