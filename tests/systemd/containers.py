@@ -31,7 +31,7 @@ VARIABLES = (
     "PIP_NO_INDEX=1", "PIP_FIND_LINKS=/srv/wheels", "SYSTEMD_PAGER=",
 )  # fmt: skip
 PATIENCE_S = 180
-POLL_S = 0.5
+POLL_S, MAX_POLL_S = 0.5, 5.0
 
 
 def refuse(why):
@@ -40,11 +40,11 @@ def refuse(why):
 
 def wait_until(look):
     """Polls, since nothing in a machine sends an event to the test."""
-    end_s = time.monotonic() + PATIENCE_S
+    began_s = time.monotonic()
     while not look():
-        if time.monotonic() > end_s:
+        if (waited_s := time.monotonic() - began_s) > PATIENCE_S:
             raise TimeoutError
-        time.sleep(POLL_S)
+        time.sleep(min(POLL_S + waited_s / 5, MAX_POLL_S))  # each look starts processes
 
 
 def children(pid):
