@@ -7,6 +7,7 @@ offers nothing, so it may go. Types do not count: a corrected annotation breaks 
 
 from __future__ import annotations
 
+import gc
 from pathlib import Path
 from typing import Any
 
@@ -31,7 +32,11 @@ class Client:
 def read_api(folder: Path) -> Any:
     """Reads the signatures below a folder that holds gaia_grpc; no code runs."""
     loader = griffe.GriffeLoader(search_paths=[folder], allow_inspection=False)
-    package = loader.load("gaia_grpc", try_relative_path=False)
+    gc.disable()  # it would walk the growing tree again and again
+    try:
+        package = loader.load("gaia_grpc", try_relative_path=False)
+    finally:
+        gc.enable()
     replace_constants(package, loader.modules_collection)
     return package
 

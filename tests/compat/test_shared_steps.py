@@ -11,13 +11,13 @@ from gaia_grpc.common.task_parts import read_steps
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.compat import shared_flow, shared_task
 from tests.compat.interface import program_of, unpack
-from tests.compat.releases import HERE, releases_with
+from tests.compat.releases import HERE, oldest_and_newest_in_ci, releases_with
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
 
 
-@pytest.fixture(scope="module", params=releases_with("flows.tar.xz"))
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(releases_with("flows.tar.xz")))
 def release(request):
     return request.param
 

@@ -18,7 +18,6 @@ from tests.compat.calls import Peer, differences
 from tests.compat.interface import fields_of, heading_of, write_inputs
 from tests.compat.releases import (
     HERE,
-    PEERS,
     WITH_DEVICES,
     WITH_DOORS,
     Stored,
@@ -77,11 +76,9 @@ def test_peers_start_on_stored_directories_with_the_same_state(
     stored.assert_same_state(upgraded)
 
 
-@pytest.mark.parametrize("node_id", PEERS)
-def test_a_peer_answers_as_before_the_upgrade(
-    stored: Stored, upgraded: Cluster, node_id: str
-) -> None:
-    assert stored.changes(upgraded, node_id) == []
+def test_a_peer_answers_as_before_the_upgrade(stored: Stored, upgraded: Cluster) -> None:
+    for node_id in stored.peers_to_ask(upgraded):
+        assert stored.changes(upgraded, node_id) == [], node_id
 
 
 def test_a_slow_peer_changes_no_answer(tmp_path: Path) -> None:

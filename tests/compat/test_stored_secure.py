@@ -81,7 +81,7 @@ def principal_changes(stored, cluster):
 
 def test_secure_peers_start_on_stored_directories_and_answer_as_before(stored, upgraded):
     stored.assert_same_state(upgraded)
-    for node_id in PEERS:
+    for node_id in stored.peers_to_ask(upgraded):
         assert stored.changes(upgraded, node_id) == []
     assert principal_changes(stored, upgraded) == []
 
@@ -90,7 +90,7 @@ def test_stored_credentials_have_the_rights_that_they_had(stored, upgraded):
     assert_same_rights(stored, upgraded)
 
 
-@pytest.mark.parametrize("stored", WITH_SETS, indirect=True, scope="module")
+@in_ci_for_oldest_and_newest("stored", WITH_SETS)
 def test_each_role_reads_what_it_read_and_is_denied_what_it_was_denied(stored, upgraded):
     found = []
     for name, calls in stored.answers["rights"].items():

@@ -13,6 +13,7 @@ import pytest
 
 from gaia_grpc import __version__
 from gaia_grpc.testing import Cluster, peer_environment
+from gaia_grpc.testing.process import PROGRAM as TODAYS_PROGRAM
 from tests.compat.calls import Peer
 from tests.compat.interface import program_of, unpack
 from tests.compat.released_app import CLASSROOM, ERRORS
@@ -90,6 +91,7 @@ def levels(cluster):
 def upgrade(cluster, node_id, app):
     assert cluster.terminate(node_id, PATIENCE_S) == 0
     cluster.set_environment(node_id, {})
+    cluster._program = TODAYS_PROGRAM  # so that it can start as a fork
     before = cluster.log(node_id)
     with app.slowed():
         cluster.respawn(node_id)
