@@ -48,6 +48,7 @@ QUERIES: tuple[dict[str, Any], ...] = (
     {"list_classrooms": {"page_size": 1_000, "teacher_id": "t1"}},
     *({"lock_wait": {"waiter_id": number, "name": "a"}} for number in range(1, 40)),
 )
+ENCODED_QUERIES = [query_pb2.Query(**query).SerializeToString() for query in QUERIES]
 DIGEST = b"d" * 32
 
 
@@ -71,9 +72,7 @@ def restored(data: bytes, cut: int = 1 << 16) -> StateMachine:
 
 def answers(machine: StateMachine, now_ms: int) -> list[bytes]:
     """Returns the answers to many queries."""
-    return [
-        machine.query(query_pb2.Query(**query).SerializeToString(), now_ms) for query in QUERIES
-    ]
+    return [machine.query(query, now_ms) for query in ENCODED_QUERIES]
 
 
 def check_frozen(entries: Entries, begin_at: int, records_a_command: Callable[[], int]) -> int:

@@ -20,6 +20,7 @@ from gaia_grpc.state.metrics import sources
 from gaia_grpc.state.restore import SnapshotDecoder
 from gaia_grpc.state.windows import codec as window_codec
 from tests.state.metrics.lessons import Lesson
+from tests.support.quick_run import few
 
 STUDENTS = [f"s{number}" for number in range(4)]
 APPS = ["math", "reading"]
@@ -157,9 +158,9 @@ def _batch(lesson: Lesson, draw: random.Random, epochs: dict[str, int]) -> metri
 def main() -> None:
     """Prints digests of snapshots.
 
-    There is one after every tenth entry of two logs, and one of a restored machine.
+    There is one after every tenth entry of each log, and one of a restored machine.
     """
-    for seed in range(2):
+    for seed in few(range(2), 1):
         machine = StateMachine()
         for place, entry in enumerate(mixed_log(seed, 120).entries):
             step(machine, entry)

@@ -16,6 +16,7 @@ from tests.state.harness import START_MS, Log
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import busy_log, check_frozen, check_restored, whole
 from tests.state.snapshots import mixed_log
+from tests.support.quick_run import few
 
 MINUTE, HOUR, DAY = 60_000, 3_600_000, 86_400_000
 WEEKEND = 64 * HOUR
@@ -398,7 +399,7 @@ def with_outages(entries, draw):
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("make", [busy_log, mixed_log])
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_snapshots_hold_all_that_skips_and_restores_change(make, seed):
     draw = random.Random(seed)
     entries = with_outages(make(seed, 200).entries, draw)

@@ -18,6 +18,7 @@ from tests.state.answers.sets import NUMBER, OPEN
 from tests.state.metrics.lessons import ROOM
 from tests.state.snapshot_checks import busy_log, check_frozen, check_restored, timers
 from tests.state.snapshots import mixed_log
+from tests.support.quick_run import few
 
 MINUTE, HOUR, DAY = 60_000, 3_600_000, 86_400_000
 BREAK = 20 * MINUTE
@@ -194,7 +195,7 @@ def places_in(entries, draw):
 
 @pytest.mark.usefixtures("no_clock_alerts")
 @pytest.mark.parametrize("make", LOGS)
-@pytest.mark.parametrize("seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in (1, 2))])
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_a_skip_that_is_taken_back_leaves_what_right_clocks_leave(make, seed):
     entries = make(seed, 160).entries
     places = places_in(entries, random.Random(seed))

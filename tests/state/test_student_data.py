@@ -254,7 +254,7 @@ def busy(seed: int) -> Lesson:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", few(range(4), 2))
+@pytest.mark.parametrize("seed", few(range(4), 1))
 def test_snapshots_around_deletions(seed: int) -> None:
     lesson = busy(seed)
     source = random.Random(seed)

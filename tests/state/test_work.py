@@ -17,6 +17,7 @@ from tests.state.metrics import scenario
 from tests.state.metrics.lessons import MAX_FUTURE_MS, ROOM, Lesson, counts, metric
 from tests.state.snapshot_checks import check_restored
 from tests.state.snapshots import restored, step, whole_snapshot
+from tests.support.quick_run import few
 
 WINDOW_MS = 300_000
 STUDENTS = [f"s{number:02d}" for number in range(12)]
@@ -79,7 +80,7 @@ def test_a_replay_has_the_same_alerts_in_short_entries(monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 @pytest.mark.uncounted
 def test_a_restored_peer_stops_each_entry_at_the_same_place(short_entries, seed):
     """Its caches are empty, and the work must not depend on them."""

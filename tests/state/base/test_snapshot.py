@@ -32,7 +32,7 @@ from tests.state.snapshot_checks import (
     timers,
     whole,
 )
-from tests.support.quick_run import few
+from tests.support.quick_run import few, spread
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -117,7 +117,7 @@ def records(data: bytes) -> list[snapshot_pb2.SnapshotRecord]:
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", LOGS)
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_a_snapshot_is_what_it_was_at_its_index_whatever_is_applied(name: str, seed: int) -> None:
     entries = entries_of(name, seed)
     source = random.Random(seed)
@@ -135,7 +135,7 @@ def test_a_snapshot_is_what_it_was_at_its_index_whatever_is_applied(name: str, s
 def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> None:
     # Every record that one of the commands changes is copied before its turn.
     entries = entries_of(name, seed)
-    for begin_at in range(1, len(entries), max(1, len(entries) // 8)):
+    for begin_at in spread(range(1, len(entries), max(1, len(entries) // 8)), 2):
         assert check_frozen(entries, begin_at, lambda: 0) == 1
 
 
@@ -145,7 +145,7 @@ def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> N
 @pytest.mark.parametrize("seed", few(range(3), 1))
 def test_a_restored_machine_goes_on_as_the_other_does(name: str, seed: int) -> None:
     entries = entries_of(name, seed)
-    for begin_at in range(1, len(entries) + 1, max(1, len(entries) // 9)):
+    for begin_at in spread(range(1, len(entries) + 1, max(1, len(entries) // 9)), 2):
         check_restored(entries, begin_at)
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+
 import pytest
 from hypothesis import HealthCheck, settings
 from hypothesis import strategies as st
@@ -58,7 +60,7 @@ class SnapshotComparison(QueueComparison):
 
 
 SnapshotComparison.TestCase.settings = settings(
-    max_examples=40,
+    max_examples=40 if os.environ.get("GAIA_LONG") else 20,
     stateful_step_count=40,
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 from collections.abc import Callable
 from functools import lru_cache
@@ -225,18 +226,19 @@ def test_a_session_that_takes_or_ends_a_task_changed() -> None:
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.slow
-def test_one_change_among_100_000_tasks_costs_a_few_records(
+def test_one_change_among_many_tasks_costs_a_few_records(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The test counts the changes noted by apply, and the records examined and read by a step."""
     log = Log(("task.max_pending", "1000000"))
     specs = [{"task_type": "grade", "affinity": "general"}] * 1_000
-    for _ in range(100):
+    thousands = 100 if os.environ.get("GAIA_LONG") else 40  # more than the log of changes keeps
+    for _ in range(thousands):
         log.do(enqueue_tasks={"tasks": specs})
     session_id = log.register("w")
     watcher = Watcher("task", limit=1_000)
     watcher.catch_up(log.machine)
-    assert len(watcher.held) == 100_000
+    assert len(watcher.held) == 1_000 * thousands
     changes = log.tasks()._store.changes
     assert len(changes) == changes_module.KEPT
     notes: list[int] = []

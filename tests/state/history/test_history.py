@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import cache
 from itertools import pairwise
 from typing import Any
 
@@ -17,6 +18,7 @@ from gaia_grpc.state.windows import timelines
 from tests.state.metrics.lessons import Lesson, counts
 from tests.state.snapshot_checks import check_frozen, check_restored, timers
 from tests.state.snapshots import restored, whole_snapshot
+from tests.support.quick_run import spread
 
 WINDOW_MS = 300_000
 HOUR_MS = 3_600_000
@@ -460,6 +462,7 @@ def test_history_begins_when_the_level_is_raised() -> None:
 # --- snapshots ------------------------------------------------------------------------------------
 
 
+@cache
 def long_lesson() -> Lesson:
     """A log that uses all functions of history."""
     lesson = Lesson(
@@ -496,5 +499,5 @@ def test_a_snapshot_taken_while_windows_are_packed_is_that_of_its_index() -> Non
 def test_a_restored_machine_packs_and_forgets_like_the_one_it_is_of() -> None:
     lesson = long_lesson()
     assert any(kind == history.SWEEP for _, kind, _ in timers(lesson.machine))
-    for begin in range(5, len(lesson.entries), 150):
+    for begin in spread(range(5, len(lesson.entries), 150), 2):
         check_restored(lesson.entries, begin)

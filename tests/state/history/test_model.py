@@ -4,6 +4,7 @@ of arrival, clocks, shifts, duplicates, timelines, late data, and restores in th
 from __future__ import annotations
 
 import math
+import os
 from collections import defaultdict
 from typing import Any
 
@@ -177,7 +178,7 @@ def pages(lesson: Lesson, ask: dict[str, Any]) -> list[metrics_pb2.HistoryWindow
 
 
 @pytest.mark.slow
-@settings(max_examples=120, deadline=None)
+@settings(max_examples=120 if os.environ.get("GAIA_LONG") else 60, deadline=None)
 @given(st.lists(STEPS, min_size=1, max_size=30))
 def test_windows_and_history_are_what_an_oracle_says(steps: list[Any]) -> None:
     run = Run()

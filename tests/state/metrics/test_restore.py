@@ -21,6 +21,7 @@ from gaia_grpc.state.windows.codec import add_piece, decode_window, encode_windo
 from gaia_grpc.state.windows.student_window import StudentWindow
 from tests.state.metrics.lessons import BY_BATCHES_ALONE, Lesson
 from tests.state.snapshots import make_tiny_pieces, mixed_log, restored, whole_snapshot
+from tests.support.quick_run import few
 
 
 def damaged_log() -> bytes:
@@ -208,7 +209,7 @@ class Damage:
 def test_any_flipped_bit_and_any_missing_end_is_refused() -> None:
     snapshot = damaged_log()
     draw = random.Random(1)
-    for _ in range(200):
+    for _ in few(range(200), 60):
         place = draw.randrange(len(snapshot))
         broken = bytearray(snapshot)
         broken[place] ^= 1 << draw.randrange(8)

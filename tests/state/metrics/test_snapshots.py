@@ -94,8 +94,10 @@ def test_a_snapshot_taken_while_commands_are_applied_is_that_of_its_index(
 
 
 @pytest.mark.slow
-def test_pieces_of_a_window_that_changes_between_them(monkeypatch: pytest.MonkeyPatch) -> None:
-    name = "mixed-1"
+@pytest.mark.parametrize("name", few(["mixed-0", "mixed-1"], 1))
+def test_pieces_of_a_window_that_changes_between_them(
+    name: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
     usual = sum(len(snapshot) for _, snapshot in history(name))
     make_tiny_pieces(monkeypatch)
     machine = StateMachine()
@@ -124,16 +126,17 @@ def test_a_restored_machine_goes_on_as_if_it_never_was(name: str) -> None:
 
 
 @pytest.mark.slow
-def test_restored_from_tiny_pieces(monkeypatch: pytest.MonkeyPatch) -> None:
-    entries = log("mixed-2")
+@pytest.mark.parametrize("name", few(["mixed-0", "mixed-2"], 1))
+def test_restored_from_tiny_pieces(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    entries = log(name)
     make_tiny_pieces(monkeypatch)
     snapshot = whole_snapshot(replayed(entries[:150]))
     machine = restored(snapshot, cut=7)
     assert whole_snapshot(machine) == snapshot
     monkeypatch.undo()
-    assert whole_snapshot(machine) == history("mixed-2")[149][1]
+    assert whole_snapshot(machine) == history(name)[149][1]
     for place in range(150, len(entries)):
-        assert step(machine, entries[place]) == history("mixed-2")[place][0]
+        assert step(machine, entries[place]) == history(name)[place][0]
 
 
 def test_all_that_can_be_asked_is_the_same() -> None:
@@ -146,7 +149,7 @@ def test_all_that_can_be_asked_is_the_same() -> None:
 @pytest.mark.slow
 def test_the_logs_reach_what_they_are_for() -> None:
     """The tests above need pieces, several timelines, evictions and dropped events."""
-    for name in ("mixed-0", "mixed-1", "mixed-2"):
+    for name in few(("mixed-0", "mixed-1", "mixed-2"), 1):
         lesson = Lesson()
         lesson.machine = StateMachine()
         windows, known, gone = [0], [0], 0

@@ -11,6 +11,7 @@ from gaia_grpc.state.tasks.evictions import KINDS
 from tests.state.tasks.checked_log import BrokenPromiseError
 from tests.state.tasks.flow_history import FlowHistory
 from tests.state.tasks.mixed_history import MixedHistory
+from tests.support.quick_run import few
 
 pytestmark = [pytest.mark.slow, pytest.mark.uncounted]
 STEPS = 200
@@ -51,7 +52,7 @@ def test_all_promises_hold_in_many_histories(seed):
     assert play(seed, MixedHistory if seed % 3 else FlowHistory)
 
 
-@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize("seed", few(range(2), 1))
 def test_the_rule_of_eviction_holds_from_an_upgrade_with_a_full_queue_on(seed):
     history = MixedHistory(seed, level=26, promises={"bound"})
     history.run(STEPS // 2)
