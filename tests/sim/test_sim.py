@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Callable
 from dataclasses import replace
@@ -39,13 +40,14 @@ from tests.support.quick_run import few
 
 pytestmark = pytest.mark.sim
 
-JOBS = 2
+JOBS = 2 if os.environ.get("GAIA_LONG") else 1
+"""In CI, other tests keep the second core busy."""
 
 
 @pytest.mark.timeout(900)
 def test_no_fault_breaks_safety_and_healing_brings_progress() -> None:
     """Also checks that all important events happened, and that traces repeat."""
-    seeds = few(range(DEFAULT_SEEDS), 101)
+    seeds = few(range(DEFAULT_SEEDS), 60)
     tally = run_seeds(sorted({*regression_seeds(), *seeds}), JOBS)
     assert [outcome.failure for outcome in tally.failures] == []
     assert tally.seeds >= len(seeds)

@@ -1,6 +1,7 @@
 """Distant clients of the SDK make progress while their peer or their connection fails."""
 
 import json
+import os
 
 import pytest
 
@@ -14,4 +15,5 @@ from tests.sim.system.test_system import FAST, run
 def test_a_distant_client_moves_on(fault, has_balancer):
     plan = {"client_round_trip_s": 0.3, "seconds": 30, "users": ["sdk_locks", "lessons"]}
     plan |= {"faults": [fault], "has_balancer": has_balancer}
-    assert f"fault {fault}" in run("--seeds", "2", "--plan", json.dumps(FAST | plan))
+    seeds = "2" if os.environ.get("GAIA_LONG") else "1"
+    assert f"fault {fault}" in run("--seeds", seeds, "--plan", json.dumps(FAST | plan))

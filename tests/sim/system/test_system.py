@@ -74,7 +74,11 @@ def test_acknowledged_calls_survive_power_cuts():
 
 @pytest.mark.parametrize(
     "slowness",
-    [{"sync_s": 1, "slow_disks": 3}, {"peer_round_trip_s": 0.33}, {"peer_round_trip_s": 0.6}],
+    [
+        {"sync_s": 1, "slow_disks": 3},
+        pytest.param({"peer_round_trip_s": 0.33}, marks=pytest.mark.long),
+        {"peer_round_trip_s": 0.6},
+    ],
 )
 def test_a_slow_cluster_replaces_its_leader(slowness):
     assert "fault blackout" in simulate(3, faults=["blackout"], **slowness)
