@@ -60,17 +60,19 @@ def private_copy() -> Iterator[Path]:
     """Yields a temporary copy of the project, which may be changed."""
     with tempfile.TemporaryDirectory(prefix="gaia-mutants-") as name:
         folder = Path(name)
-        ignored = shutil.ignore_patterns("__pycache__", "node_modules", "*.pyc")
+        # Another process may be writing byte code, under a temporary name.
+        ignored = shutil.ignore_patterns("node_modules", "*.pyc.*")
         for item in COPIED:
             source = ROOT / item
             if source.is_dir():
                 shutil.copytree(source, folder / item, ignore=ignored)
             else:
                 shutil.copy(source, folder / item)
-        # Python compares the content, because a file may change twice within a second.
-        compile_all = ["-m", "compileall", "-q", "--invalidation-mode", "checked-hash"]
-        packages = [str(folder / item) for item in ("gaia_grpc", "generated", "tests")]
-        subprocess.run([sys.executable, *compile_all, *packages], check=True, timeout=120)
+        # The copy keeps the times of the files, so their byte code stays valid. None may be written
+        # later, because Python does not notice a second change of a file within a second.
+        packages = [str(folder / item) for item in ("gaia_grpc", "generated", "tests/support")]
+        compile_all = [sys.executable, "-m", "compileall", "-q", *packages]
+        subprocess.run(compile_all, check=True, timeout=120)
         found = _python(folder, ["-c", "import gaia_grpc; print(gaia_grpc.__file__)"], 30).output
         if not found.startswith(str(folder)):
             raise RuntimeError(f"Python imports another copy: {found.strip()}")
@@ -119,7 +121,7 @@ def run_tests(folder: Path, tests: Iterable[str], limit_s: float) -> Run:
 def judge(folder: Path, mutant: Mutant) -> Verdict:
     """Applies the mutant, runs its tests and restores the file."""
     path = folder / mutant.path
-    clean = path.read_text(encoding="utf-8")
+    clean, before = path.read_text(encoding="utf-8"), path.stat()
     try:
         mutated = mutant.apply(clean)
     except ValueError as error:
@@ -129,6 +131,7 @@ def judge(folder: Path, mutant: Mutant) -> Verdict:
         run = run_tests(folder, mutant.tests, mutant.limit_s)
     finally:
         path.write_text(clean, encoding="utf-8")
+        os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))  # its byte code is valid again
     if run.exit_code == -1:
         return Verdict(mutant, "time limit", "", run.seconds)
     if run.exit_code == TESTS_FAILED and run.first_failure():
