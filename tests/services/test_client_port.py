@@ -59,13 +59,12 @@ async def call_raw(peer: ServedPeer, method: MethodDescriptor, data: bytes) -> F
 
 @pytest.mark.slow
 @pytest.mark.twin_only  # no log is asked
-@pytest.mark.parametrize("method", METHODS, ids=lambda method: method.full_name)
-async def test_malformed_protobuf_is_refused_by_every_method(
-    peer: ServedPeer, method: MethodDescriptor
-) -> None:
-    failure = await call_raw(peer, method, b"\xff\xff\xff")
-    assert failure.code is grpc.StatusCode.INVALID_ARGUMENT
-    assert failure.reason == "MALFORMED_PROTOBUF"
+async def test_malformed_protobuf_is_refused_by_every_method(peer: ServedPeer) -> None:
+    assert METHODS
+    for method in METHODS:
+        failure = await call_raw(peer, method, b"\xff\xff\xff")
+        assert failure.code is grpc.StatusCode.INVALID_ARGUMENT, method.full_name
+        assert failure.reason == "MALFORMED_PROTOBUF", method.full_name
 
 
 async def test_an_unknown_method_of_a_known_service(peer: ServedPeer) -> None:

@@ -47,9 +47,10 @@ async def cancel_a_stream(peer):
 
 
 def frames_in_cycles():
+    """Looks only at the objects that were made since the last collection."""
     gc.set_debug(gc.DEBUG_SAVEALL)
     try:
-        gc.collect()
+        gc.collect(0)
         return [each.f_code for each in gc.garbage if isinstance(each, FrameType)]
     finally:
         gc.set_debug(0)
@@ -60,7 +61,7 @@ def frames_in_cycles():
     "end", [fail_a_large_call, fail_a_small_call, fail_a_stream, cancel_a_call, cancel_a_stream]
 )
 async def test_no_frame_of_the_port_is_left_in_a_cycle(end):
-    gc.collect()
+    gc.collect(0)
     gc.disable()
     try:
         async with serve_peer() as peer:
