@@ -23,6 +23,8 @@ pytestmark = pytest.mark.usefixtures("no_loop_errors")
 CLIENTS = Path(__file__).with_name("clients")
 GRPC_JARS = "api context core netty"
 NETTY_JARS = "buffer codec codec-http codec-http2 common handler resolver transport"
+SHORT_RUN = ("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+"""Java's optimizing compiler would cost more time than it saves."""
 CASES = [
     "empty_unary", "large_unary", "client_compressed_unary", "client_streaming", "server_streaming",
     "ping_pong", "empty_stream", "custom_metadata", "special_status_message",
@@ -61,8 +63,9 @@ def java(tmp_path):
         if not jar.exists():
             pytest.skip(f"{jar.name} is not installed")
     paths = ":".join(map(str, [tmp_path, *jars]))
-    run("javac", "-cp", paths, "-d", ".", str(CLIENTS / "Interop.java"), folder=tmp_path)
-    return ["java", "-cp", paths, "Interop"]
+    options = [f"-J{each}" for each in SHORT_RUN]
+    run("javac", *options, "-cp", paths, "-d", ".", str(CLIENTS / "Interop.java"), folder=tmp_path)
+    return ["java", *SHORT_RUN, "-cp", paths, "Interop"]
 
 
 @pytest.mark.parametrize("language", ["node", "go", "java"])

@@ -31,6 +31,14 @@ class Clock:
         return self.now_ns
 
 
+@pytest.fixture(scope="module", autouse=True)
+def frozen_again() -> Iterator[None]:
+    """These tests unfreeze all objects, and each later collection would have to visit them."""
+    yield
+    gc.collect()
+    gc.freeze()
+
+
 @pytest.fixture(name="clock")
 def _clock() -> Clock:
     return Clock()

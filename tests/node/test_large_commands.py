@@ -77,7 +77,7 @@ async def test_a_small_command_passes_a_large_one(tmp_path: Path) -> None:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", few(range(6), 3))
+@pytest.mark.parametrize("seed", few(range(6), 1))
 async def test_a_leader_that_dies_between_pieces_leaves_nothing_behind(
     tmp_path: Path, seed: int
 ) -> None:

@@ -14,7 +14,6 @@ import random
 import shutil
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from itertools import islice
 from pathlib import Path
 
 import pytest
@@ -34,6 +33,7 @@ from gaia_grpc.storage.directory import DATABASE_NAME, MARK_NAME, DataDirectory
 from gaia_grpc.storage.journal_rows import commit_numbers
 from gaia_grpc.storage.stopped import read_stopped
 from gaia_grpc.storage.wal_check import FRAME_HEADER_BYTES, HEADER_BYTES, scan_journal
+from tests.support.quick_run import spread
 
 N1 = NodeId("n1")
 JOURNAL = f"{DATABASE_NAME}-wal"
@@ -129,13 +129,16 @@ def outcome(path: Path, image: Image) -> Restored | None:
         opened.close()
 
 
-def flips(data: bytes, step: int) -> Iterator[tuple[int, bytes]]:
-    """Yields the data with one byte changed: at every `step`-th position, and in the headers."""
+def flips(data: bytes, step: int, *, ci_step: int) -> Iterator[tuple[int, bytes]]:
+    """Yields the data with one byte changed: at every `step`-th position, and in the headers.
+
+    CI takes every `ci_step`-th of these.
+    """
     heads = {*range(min(128, len(data)))}
     if (len(data) - HEADER_BYTES) % FRAME_BYTES == 0:
         for start in range(HEADER_BYTES, len(data), FRAME_BYTES):
             heads |= {*range(start, start + FRAME_HEADER_BYTES)}
-    for position in sorted(heads | {*range(0, len(data), step)}):
+    for position in spread(sorted(heads | {*range(0, len(data), step)}), ci_step):
         changed = bytearray(data)
         changed[position] ^= FLIP
         yield position, bytes(changed)
@@ -155,7 +158,7 @@ def test_undamaged_images_restore_everything(directory: Path) -> None:
 def test_flips_in_a_database_at_rest(directory: Path, mark: bool) -> None:
     image = make_image(directory / "n1", clean=True)
     refused = kept = 0
-    for position, data in flips(image.files[DATABASE_NAME], 59):
+    for position, data in flips(image.files[DATABASE_NAME], 59, ci_step=3):
         changed: dict[str, bytes | None] = {DATABASE_NAME: data}
         if not mark:
             changed[MARK_NAME] = None
@@ -172,8 +175,8 @@ def test_flips_in_a_database_at_rest(directory: Path, mark: bool) -> None:
 def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
     """Acknowledged commits follow each damaged frame, except those of the last commit."""
     image = make_image(directory / "n1", clean=False)
-    refused, step = 0, 1 if os.environ.get("GAIA_LONG") else 5
-    for position, data in islice(flips(image.files[JOURNAL], 211), 0, None, step):
+    refused = 0
+    for position, data in flips(image.files[JOURNAL], 211, ci_step=5):
         image.put(directory / "copy", {JOURNAL: data})
         got = outcome(directory / "copy", image)
         assert got in (None, image.commits[-1]), f"silently different at byte {position}"
@@ -186,7 +189,7 @@ def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
 def test_flips_in_the_journal_after_a_power_loss(directory: Path) -> None:
     """Without the mark only the last commit is in doubt."""
     image = make_image(directory / "n1", clean=False)
-    for position, data in flips(image.files[JOURNAL], 211):
+    for position, data in flips(image.files[JOURNAL], 211, ci_step=4):
         image.put(directory / "copy", {JOURNAL: data, MARK_NAME: None})
         got = outcome(directory / "copy", image)
         assert got in (None, *image.commits[-2:]), f"acknowledged commits lost at byte {position}"

@@ -19,6 +19,7 @@ from gaia_grpc.storage.sealed_file import (
     is_sealed,
     read_head,
 )
+from tests.cli.quick_keys import quick_key
 
 SECRET = b"four words of mine"
 STORED = FRAME_BYTES + TAG_BYTES
@@ -53,7 +54,8 @@ def everything(path: Path) -> bytes:
 @pytest.mark.parametrize(
     "size", [101, FRAME_BYTES - 1, FRAME_BYTES, FRAME_BYTES + 1, 3 * FRAME_BYTES, 200_000]
 )
-def test_what_was_written_is_read(tmp_path: Path, size: int) -> None:
+def test_what_was_written_is_read(tmp_path: Path, size: int, monkeypatch) -> None:
+    monkeypatch.setattr("gaia_grpc.storage.sealed_file._key", quick_key)
     data = content(size)
     path = seal(tmp_path, data)
     assert is_sealed(SystemFile(os.open(path, os.O_RDONLY)))

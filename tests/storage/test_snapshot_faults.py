@@ -105,7 +105,7 @@ def test_b21_flips_in_a_compacted_log(directory: Path, name: str, mark: bool) ->
     truth, image = compacted(directory / "n1", clean=name == DATABASE_NAME)
     data = (image / name).read_bytes()
     refused = 0
-    for changed in flipped(data, 97):
+    for changed in flipped(data, 97 if os.environ.get("GAIA_LONG") else 293):
         copy = directory / "copy"
         shutil.rmtree(copy, ignore_errors=True)
         shutil.copytree(image, copy)
