@@ -1,8 +1,9 @@
-"""The hand-ins of a class of 30 on two days, and the figures that follow from them by hand."""
+"""The hand-ins of a class on two days, and the figures that follow from them by hand."""
 
 from __future__ import annotations
 
 import itertools
+import os
 from collections import Counter
 from dataclasses import dataclass, field
 
@@ -10,12 +11,19 @@ from tests.web.join.room import CHOICE, FREE, NUMBER, TEXT
 
 QUESTIONS = dict(enumerate((CHOICE, NUMBER, TEXT, FREE), 1))
 MOST_TRIES = {1: 1, 2: 5, 3: 5, 4: 1}
-NAMES = (
+WHOLE_CLASS = (
     "Amelie", "Ben", "Carla", "Dario", "Elif", "Émile", "Finn", "Greta", "Hugo", "Ida", "Jonas",
     "Kofi", "Lena", "Łukasz", "Mia", "Milan", "Nora", "Omar", "Özlem", "Paul", "Quinn", "Rosa",
     "Sami", "Sofia", "Tariq", "Uma", "Vera", "Wim", "Yusuf", "Zoë",
 )  # fmt: skip
 """In the order of an English page."""
+HALF_CLASS = (
+    "Amelie", "Ben", "Carla", "Dario", "Elif", "Émile", "Finn", "Greta", "Lena", "Łukasz", "Milan",
+    "Özlem", "Tariq", "Yusuf", "Zoë",
+)  # fmt: skip
+"""It has each plan, and the same hard questions and usual wrong answers."""
+LONG = bool(os.environ.get("GAIA_LONG"))
+NAMES = WHOLE_CLASS if LONG else HALF_CLASS
 SINKS, HIGHER, LOWER, SAME = CHOICE.choices
 RIGHT = (HIGHER, "0.92", "0,92")
 LIGHT, COLD, AIR = "It is lighter than as much water", "Because it is cold", "There is air in it"
@@ -40,7 +48,7 @@ USUAL = (
     ([(1, SINKS)], [(2, "92"), (2, "0.92")]),
     ([(1, HIGHER), (2, "92"), (3, "No idea"), (4, "All of it")], [(2, "0,92")]),
 )
-PLANS = dict(zip(NAMES, itertools.cycle(USUAL))) | {
+PLANS = dict(zip(WHOLE_CLASS, itertools.cycle(USUAL))) | {
     "Amelie": ([(1, HIGHER), (2, "92"), (3, PENGUINS)], [(2, "0.92"), (4, ICEBERGS)]),
     "Lena": ([(2, "4.6"), (3, AIR)], [(2, "0.92")]),  # loses her phone
     "Tariq": ([(1, SINKS), (3, COLD)], [(3, "It weighs less")]),  # has the school's tablet

@@ -1,12 +1,12 @@
-"""One set over two lessons with a night between: a class of 30 on a secure cluster of three peers.
+"""One set over two lessons with a night between: a class on a secure cluster of three peers.
 
-With GAIA_LONG=1 every student has Chromium, and the clocks also move on to the evening.
+With GAIA_LONG=1 it has 30 students instead of 15, every student has Chromium, and the clocks also
+move on to the evening.
 """
 
 from __future__ import annotations
 
 import asyncio
-import os
 from contextlib import suppress
 from datetime import UTC, datetime
 
@@ -31,12 +31,11 @@ from tests.web.lesson import until
 from tests.web.sets.two_lessons import figures, script
 from tests.web.sets.two_lessons.devices import Chromium, Program, press
 from tests.web.sets.two_lessons.figures import shows
-from tests.web.sets.two_lessons.script import DRAFTS, EVENING, NAMES, PLANS, QUESTIONS
+from tests.web.sets.two_lessons.script import DRAFTS, EVENING, LONG, NAMES, PLANS, QUESTIONS
 from tests.web.sets.weekly import SHIFTED
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
-LONG = bool(os.environ.get("GAIA_LONG"))
 IN_CHROMIUM = NAMES if LONG else ("Amelie", "Lena", "Tariq")
 AT_ONCE = 6 if LONG else len(NAMES)
 """Students whom the test moves at a time. All their browsers share one machine."""
