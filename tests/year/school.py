@@ -28,8 +28,8 @@ class Substitute:
 
 
 class School:
-    def __init__(self, peers, draw):
-        self.peers, self.draw = peers, draw
+    def __init__(self, peers, draw, classes=CLASSES):
+        self.peers, self.draw, self._classes = peers, draw, classes
         self.rosters = {}
         self.substitutes = {}
         self.left = {}
@@ -78,7 +78,7 @@ class School:
     async def begin_year(self):
         """Replaces all classes, with their students, teachers and tablets."""
         old, self.rosters = self.rosters, {}
-        for _ in range(CLASSES):
+        for _ in range(self._classes):
             students = [self.new_name("student") for _ in range(CLASS_SIZE)]
             self.rosters[self.new_name("room")] = students
         await self.import_rosters(deleted=old)

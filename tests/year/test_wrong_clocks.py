@@ -1,7 +1,7 @@
 """Weeks of a school on three real peers whose clocks go wrong, and are corrected.
 
 One, two or all are ahead or behind, from the morning or from noon, for an hour or for days. With
-`GAIA_LONG=1` every combination happens; otherwise the seed picks some.
+`GAIA_LONG=1` every combination happens; otherwise the seed picks some, for one class.
 """
 
 import os
@@ -16,7 +16,7 @@ from gaia_grpc.state.base.calendar import TOLERANCE_MS
 from gaia_grpc.state.base.catching_up import MAX_LAG_MS
 from tests.support.local_cluster import until
 from tests.year.peers import Peers
-from tests.year.school import DAY, HOUR, MINUTE, PAGE, School
+from tests.year.school import CLASSES, DAY, HOUR, MINUTE, PAGE, School
 from tests.year.test_school_year import FIRST_MONDAY_MS, SEED
 
 RETENTION_MS = 6 * DAY
@@ -41,7 +41,8 @@ USUAL = [
     Mishap(3, 100 * DAY + 4_321, True, 0),
     *Random(SEED).sample(EVERY, 2),
 ]
-MISHAPS = Random(SEED).sample(EVERY, len(EVERY)) if os.environ.get("GAIA_LONG") else USUAL
+LONG = bool(os.environ.get("GAIA_LONG"))
+MISHAPS = Random(SEED).sample(EVERY, len(EVERY)) if LONG else USUAL
 
 
 class WrongClock:
@@ -62,7 +63,7 @@ class Weeks:
         names = ("alert", "lesson", "answer")
         settings = tuple((f"{name}.retention", f"{RETENTION_MS}ms") for name in names)
         self.peers = Peers(root, FIRST_MONDAY_MS, settings, monkeypatch)
-        self.school = School(self.peers, Random(SEED))
+        self.school = School(self.peers, Random(SEED), CLASSES if LONG else 1)
         cluster = self.peers.cluster
         cluster.clocks = {name: WrongClock(self.peers.clock) for name in cluster.names}
         self.made_ms = {}
