@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 import shutil
+import tarfile
 from urllib.parse import urlsplit
 
 import pytest
@@ -58,6 +59,23 @@ USE_ALL = """async () => {
     gaia.h5p({ on: (name, listener) => listener({ data: { statement } }) });
 }"""
 LISTEN = "window.heard = {}; void gaia.onAnswer((answer) => (heard[answer.questionId] = answer))"
+
+
+def scripts_of(release):
+    with tarfile.open(HERE / release / "doors.tar.xz") as archive:
+        return tuple(archive.extractfile(f"sdk/gaia.{end}").read() for end in ("js", "mjs"))
+
+
+def in_ci_once_for_equal_scripts():
+    """Releases often have the same scripts, byte for byte. CI uses the newest of these."""
+    chosen = {scripts_of(release): release for release in reversed(WITH_DOORS)}.values()
+    releases = [
+        pytest.param(each, marks=() if each in chosen else pytest.mark.long) for each in WITH_DOORS
+    ]
+    return pytest.mark.parametrize("folder", releases, indirect=True, scope="module")
+
+
+with_each_script = in_ci_once_for_equal_scripts()
 
 
 @pytest.fixture(scope="module", params=WITH_DOORS)
@@ -130,6 +148,7 @@ async def test_a_secret_file_keeps_its_tokens(lesson, folder):
     assert statuses == [200, 403]
 
 
+@with_each_script
 async def test_every_exported_name_and_member_is_there(lesson, sdk):
     found = {}
     for age, scripts in sdk.items():
@@ -175,6 +194,7 @@ async def assert_page_sends_metrics_and_gets_marks(lesson, scripts):
     assert await page.evaluate("localStorage.length") == 0
 
 
+@with_each_script
 async def test_a_page_sends_metrics_and_gets_marks_with_the_script_of_a_release(lesson, sdk):
     await assert_page_sends_metrics_and_gets_marks(lesson, sdk["then"])
 
@@ -220,6 +240,7 @@ async def test_the_tag_takes_its_pass_in_each_way(lesson, sdk):
     assert await lesson.counts(lesson.ana) == {"correct": 3}
 
 
+@with_each_script
 async def test_what_the_script_of_a_release_has_stored_is_delivered(lesson, sdk):
     await put_questions(lesson, "sent", "unsent")
     page = await open_page(lesson, sdk["then"])
