@@ -19,6 +19,8 @@ CI runs every kind of test, and `make long` adds these repetitions:
 - Releases in between: CI opens the stored data of each. `make long` adds their commands' JSON,
   the restore of their sealed backups at today's level, and further tests in a browser.
 - Chaos on JetStream: CI injects one fault of each class, `make long` every fault.
+- A whole class through the SDK: CI holds it while leaders are killed, `make long` also without a
+  fault. On an untested version of grpcio, only `make long` repeats the whole class of the stubs.
 - Random and long-running tests: CI runs the first seeds and short durations. `make long` adds more
   seeds, minutes and days.
 """
