@@ -186,7 +186,7 @@ async def test_peer_that_takes_part_is_not_held_up_by_a_collection(
         monkeypatch.undo()
         gc.unfreeze()
         gc.collect()
-        gc.freeze()  # as after the collection of tests, or each later full collection takes a second
+        gc.freeze()  # or each later full collection would take a second
 
 
 async def test_both_ports_have_health_and_reflection(tmp_path: Path) -> None:
