@@ -32,8 +32,8 @@ from tests.state.detector.test_struggle_model import END_MS, answers
 from tests.support.patience import PATIENCE_S
 
 LONG = bool(os.environ.get("GAIA_LONG"))
-INJECTED = 1_000 if LONG else 40
-NORMAL = 1_000 if LONG else 200
+INJECTED = 1_000 if LONG else 200
+NORMAL = 1_000
 NOISY = 1_000 if LONG else 250
 BATCHES_PER_CALL = 500
 LOW, MEDIUM, HIGH, CRITICAL = (

@@ -125,7 +125,6 @@ def record(record_property: RecordProperty, report: ClassReport) -> None:
     record_property("error to alert, p99", report.alert.p99_ms)
 
 
-@pytest.mark.long  # the next test holds and audits the same class
 async def test_full_system_a_class_reconciles_to_the_last_metric(
     cluster3: Cluster, web: WebProcess, record_property: RecordProperty
 ) -> None:
