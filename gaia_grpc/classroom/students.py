@@ -84,6 +84,10 @@ async def _measure(desk: Desk, measurement: Measurement) -> None:
     if measurement.metric_type != URGENT:
         buffer.record(measurement.metric_type, measurement.value, at_ms)
         return
+    if measurement.injected:
+        # In a fast class, the last right answer could get the same millisecond as this error, or a
+        # later one. The burst would then be no run of wrong answers.
+        await buffer.flush(FLUSH_TIMEOUT_S)
     recorded_s = time.perf_counter()
     if measurement.injected:
         desk.error_times[measurement.student_id, measurement.app_name].append(recorded_s)
