@@ -65,4 +65,4 @@ async def graded(client):
             tasks = [task async for task in client.tasks.list(page_size=1_000)]
             if all(task.state in ENDED for task in tasks):
                 return tasks
-            await asyncio.sleep(0.01)
+            await asyncio.sleep(0.05)
