@@ -3,7 +3,7 @@
 plugin.py       pytest fixtures and hooks
 _failures.py    the peers' logs and stacks in the report of a failed test; keeps its clusters
 _apps.py        points each `App` at the test's cluster, and runs its worker
-_earlier_tasks.py  removes the tasks of earlier tests before that worker starts
+_earlier_tasks.py  keeps the tasks and keys of earlier tests away from that worker
 cluster.py      `Cluster`: starts peers, kills, pauses and restarts them
 aio.py          an older path of its `AsyncCluster`
 observed.py     the part of `Cluster` that reads, waits and compares

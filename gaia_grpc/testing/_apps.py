@@ -129,7 +129,7 @@ class Apps:
 
     def start_worker(self, app: App, cluster: Cluster, options: dict[str, Any]) -> Worker:
         """Runs a worker until `stop_workers`. It has its own thread, so the test may block."""
-        self.earlier_tasks.remove()
+        self.earlier_tasks.cancel()
         caller = app._caller
         self._with_worker[caller] = cluster
         choice = self._choices.get(caller) if caller in Caller.connected else None

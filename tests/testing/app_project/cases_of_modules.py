@@ -8,8 +8,9 @@ from essays import app, mark
 
 from gaia_grpc.app import App
 from gaia_grpc.client import connect_blocking
+from gaia_grpc.errors import TaskCancelledError
 
-reports = App()
+reports, left = App(), []
 report = reports.remote("report", str, str)
 
 
@@ -45,7 +46,7 @@ def shared_worker(chosen):
 
 def test_a_test_only_enqueues(awaited_report, no_leaks):
     mark.enqueue_blocking("left behind", idempotency_key="essay-1")
-    mark.enqueue_blocking("without a key")
+    left.append(mark.enqueue_blocking("with another key", idempotency_key="essay-2"))
 
 
 def test_the_next_worker_gets_neither_task_nor_key(chosen, awaited_report, gaia_worker):
@@ -53,6 +54,8 @@ def test_the_next_worker_gets_neither_task_nor_key(chosen, awaited_report, gaia_
     worker = gaia_worker(app, concurrency=1)
     assert handle.result_blocking(timeout=60) == 3
     assert worker.counters.claimed == 1
+    with pytest.raises(TaskCancelledError):  # not deleted
+        left[0].result_blocking(timeout=60)
     gaia_worker(reports)
 
 
