@@ -102,6 +102,31 @@ async def test_only_a_clean_success_leaves_its_thread_to_the_next_task(
     assert queue.lines("completed next") == [f'completed next 7 "{seen}"']
 
 
+async def test_a_loop_that_is_left_running_gets_a_warning(run_tasks, caplog):
+    app = App()
+    for function in (close_a_loop, leave_a_loop_running):
+        declare(app, function.__name__, "plain", function)
+    await run_tasks(app, "close_a_loop", "leave_a_loop_running")
+    [warning] = [each for each in caplog.messages if "event loop" in each]
+    assert warning.startswith("task leave_a_loop_running has left an event loop running")
+
+
+@pytest.mark.parametrize("end", ["error", "timeout"])
+async def test_a_failed_attempt_leaves_nothing_of_its_successful_steps(run_tasks, end):
+    app = App()
+
+    @app.task("first", timeout=0.5 if end == "timeout" else None)
+    async def first(_: None) -> None:
+        await step("add", succeed)
+        if end == "timeout":
+            await asyncio.Future()
+        raise ValueError
+
+    declare(app, "next", "step", look)
+    queue = await run_tasks(app, "first", "next")
+    assert queue.lines("completed") == ['completed next 7 "nothing"']
+
+
 async def test_a_handler_that_returns_after_its_timeout_leaves_nothing(peers, connect):
     queue, worker = Queue(peers[0], "t1:slow"), Worker(await connect(peers[0]), name="w")
 

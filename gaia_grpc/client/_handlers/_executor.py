@@ -13,7 +13,7 @@ from contextlib import suppress
 from functools import partial
 from typing import Any
 
-from gaia_grpc.client._handlers._django import watch_connections
+from gaia_grpc.client._handlers._django_connection import watch_connections
 from gaia_grpc.client._handlers._threads import ThreadPool, Work
 
 MAX_CALLS = min(32, (os.cpu_count() or 1) + 4)

@@ -39,6 +39,7 @@ def _programs():
 class Server:
     def __init__(self, programs, folder):
         [self.port] = free_ports(1)
+        self.address = f"host=127.0.0.1 port={self.port} user=postgres"
         self._programs, self._folder, self._process = programs, folder, None
         self._options = {"cwd": folder, "stdout": subprocess.DEVNULL}
         self._prefix = []
@@ -96,8 +97,7 @@ class Server:
             self._process.wait(PATIENCE_S)
 
     def query(self, text):
-        address = f"host=127.0.0.1 port={self.port} user=postgres"
-        with psycopg.connect(address) as connection:
+        with psycopg.connect(self.address) as connection:
             cursor = connection.execute(text)
             return cursor.fetchone()[0] if cursor.description else None
 

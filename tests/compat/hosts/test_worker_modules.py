@@ -82,6 +82,7 @@ async def refresh():
 @app.task("background")
 async def background(_: None) -> None:
     await asyncio.wait({asyncio.create_task(refresh())})
+    await asyncio.wait({asyncio.create_task(broken.handle("unknown").result())})  # the SDK's own
     sentry_sdk.set_tag("student", "ana")
     loop = asyncio.get_running_loop()
     await loop.run_in_executor(None, sentry_sdk.capture_message, "in a thread")
