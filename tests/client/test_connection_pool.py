@@ -45,6 +45,14 @@ def test_a_fifth_user_waits_until_another_has_closed_its_connection(pool):
     assert take(pool, "a", "b") == ["new"]
 
 
+def test_a_user_waits_for_as_long_as_its_caller_does(pool):
+    def has_left():
+        give_back(pool, 1)
+        return False
+
+    assert pool.take("a", has_left).connection == "of 1"
+
+
 def test_a_user_that_reconnects_within_its_call_does_not_wait(pool):
     assert take(pool, 3) == ["new"]
 

@@ -6,12 +6,15 @@ import gc
 import threading
 import weakref
 from contextlib import suppress
+from types import SimpleNamespace
 
 import pytest
 
 from gaia_grpc.app import App, step
 from gaia_grpc.client import Release, Worker, current_job
+from gaia_grpc.client._handlers._connection_pool import ConnectionPool, IdleConnection
 from gaia_grpc.client._handlers._executor import DefaultExecutor
+from gaia_grpc.client._handlers._threads import ThreadPool
 from tests.client.worker_queue import Queue
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually
@@ -127,6 +130,44 @@ async def test_a_failed_attempt_leaves_nothing_of_its_successful_steps(run_tasks
     assert queue.lines("completed") == ['completed next 7 "nothing"']
 
 
+async def test_a_failed_step_leaves_nothing_even_if_its_error_is_caught(run_tasks):
+    app = App()
+
+    @app.task("both")
+    async def both(_: None) -> str:
+        with suppress(ValueError):
+            await step("fail", fail)
+        return await step("look", look)
+
+    assert (await run_tasks(app, "both")).lines("completed") == ['completed both 7 "nothing"']
+
+
+async def test_only_the_threads_of_the_failed_attempt_are_replaced():
+    pool = ThreadPool(2, print)
+    failed, other = pool.take("a"), pool.take("b")
+    for thread, claim_token in ((failed, 7), (other, 8)):
+        thread.last_claim = "t1", claim_token
+        pool.give_back(thread)
+    pool.replace_threads_of(("t1", 7))
+    await eventually(lambda: not failed.thread.is_alive())
+    taken = [pool.take("c") for _ in range(3)]
+    assert (other in taken, failed in taken) == (True, False)
+    pool.close()
+    for thread in taken:
+        pool.give_back(thread)
+
+
+async def test_a_closed_pool_closes_its_connections_also_those_that_come_back_later():
+    pool, closed = ThreadPool(1, print), []
+    connections = pool.connections["default"] = ConnectionPool(4)
+    connection = SimpleNamespace(close=lambda: closed.append(True))
+    thread = pool.take("abandoned")
+    for count, end in enumerate((pool.close, lambda: pool.give_back(thread)), 1):
+        connections.give_back(IdleConnection(connection, thread, None, is_expected_back=False))
+        end()
+        assert len(closed) == count
+
+
 async def test_a_handler_that_returns_after_its_timeout_leaves_nothing(peers, connect):
     queue, worker = Queue(peers[0], "t1:slow"), Worker(await connect(peers[0]), name="w")
 
@@ -180,6 +221,16 @@ async def test_the_executor_replaces_the_thread_of_a_failed_call(first, is_kept)
         await asyncio.get_running_loop().run_in_executor(executor, call)
     await eventually(lambda: threads[0].name != "gaia executor" or not threads[0].is_alive())
     assert threads[0].is_alive() == is_kept
+    await asyncio.to_thread(executor.shutdown)
+
+
+async def test_the_executor_replaces_the_thread_of_an_abandoned_call():
+    executor, threads, may_end = DefaultExecutor(lambda _: None), [], threading.Event()
+    call = executor.submit(lambda: threads.append(threading.current_thread()) or may_end.wait())
+    await eventually(lambda: threads)
+    call.cancel()
+    may_end.set()
+    await eventually(lambda: not threads[0].is_alive())
     await asyncio.to_thread(executor.shutdown)
 
 

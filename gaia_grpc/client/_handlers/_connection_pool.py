@@ -51,7 +51,8 @@ class ConnectionPool:
         Raises:
             ConnectionAbortedError: the user's caller has left during the wait.
         """
-        if (own := self.take_own(user)) is not None or user in self._stalls_at_s:
+        own = self.take_own(user)
+        if user in self._stalls_at_s:  # it has its own again, or reconnects within a call
             return own
         with self._first_in_line, self._changed:
             while not (self._idle or self._has_room()):
