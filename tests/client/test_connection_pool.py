@@ -90,6 +90,37 @@ def test_each_hanging_query_makes_room_for_two_connections_until_it_ends(pool, c
     assert [pool.give_back(each) for each in idle if each].count(True) == 4
 
 
+def test_a_connection_stalls_even_if_its_user_goes_on_querying(pool, clock):
+    for _ in range(8):
+        clock.now_s += 0.125
+        pool.note_query(0)
+        pool.note_response(0)
+    for user in (1, 2, 3):
+        pool.note_closed(user)
+    assert len(take(pool, *range(4, 20))) == 5
+
+
+def test_a_long_wait_makes_room_although_no_connection_stalls(pool, clock):
+    def has_left():
+        clock.now_s += 0.5
+        for user in range(4):
+            pool._uses[user].since_s = clock.now_s  # as if others had taken their places
+        return clock.now_s > 101
+
+    assert pool.take("a", has_left) is None
+    assert clock.now_s == 101
+
+
+def test_the_free_connections_of_a_burst_are_surplus_once_it_is_over(pool, clock):
+    clock.now_s += 1
+    take(pool, 4, 5)
+    for user in (4, 5, 0, 1, 2):
+        assert give_back(pool, user, is_expected_back=False)
+    assert pool.take_surplus() is None
+    pool.note_closed(3)
+    assert [pool.take_surplus() is not None for _ in range(2)] == [True, False]
+
+
 def test_a_connection_that_is_kept_without_queries_stalls_sooner(pool, clock):
     pool.note_response(0)
     pool.note_response(1)
