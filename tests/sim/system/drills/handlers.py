@@ -60,11 +60,11 @@ async def stuck_thread(user):
 
 @client_drill
 async def hooks_and_threads(user):
-    """A hook's error costs one attempt, and all attempts run in one thread."""
-    threads, events = set(), []
+    """A hook's error costs one attempt, and its thread. The thread of a success is used again."""
+    threads, events = [], []
 
     def hook(job):
-        threads.add(getcurrent())
+        threads.append(getcurrent())
         yield
         if job.attempt == 1:
             raise Retry("the commit failed", after=0)
@@ -78,8 +78,9 @@ async def hooks_and_threads(user):
     worker.around_attempt(hook)
     worker.lifespan(lifespan)
     async with worker:
-        same(await user.client.tasks.run(user.name), b"2")
-    same((len(threads), events), (1, ["start", "stop"]))
+        for _ in range(2):
+            same(await user.client.tasks.run(user.name), b"2")
+    same(([threads.index(each) for each in threads], events), ([0, 1, 1, 3], ["start", "stop"]))
 
 
 @client_drill
