@@ -54,6 +54,7 @@ TIMER_PHRASES = {
     "worker.CANCEL_S": "clean-up of a handler",
     "_lifespan.STOP_HOOKS_S": "`lifespan` hooks",
     "_threads.SURPLUS_S": "idle threads",
+    "_django_connection.REFUSED_WAIT_S": "a full database",
     "publisher.CALL_TIMEOUT_S": "sends metrics",
     "publisher.DENIED_PAUSE_S": "lack of permission",
     "buffer.CLOSE_TIMEOUT_S": "buffer is closed",
