@@ -1,8 +1,11 @@
 """The rule that decides which failures have the same cause."""
 
+import pydantic
 import pytest
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client import Retry
+from gaia_grpc.client.attempts import error_text, error_type_of
 from gaia_grpc.client.task_results import outcome_error
 from gaia_grpc.common.failure_causes import MAX_CHARACTERS, cause_of, group_failures, main_line
 
@@ -16,7 +19,9 @@ def failed(error, error_type="", task_type="mark", **fields):
 @pytest.mark.parametrize(
     ("error", "text"),
     [
-        ("GET https://files.example/anna?x=y returned 503", "GET … returned …"),
+        ("GET https://files.example/anna?x=y returned 503", "GET … returned 503"),
+        ("returned 120 rows, failed with 429", "returned … rows, failed with 429"),
+        ("Server error '502 Bad Gateway'", "Server error '502 Bad Gateway'"),
         ("no route (url: /essays/anna) and/or host", "no route (url: … and/or host"),
         ("[Errno 2] No such file: '/data/anna.txt'", "[Errno …] No such file: '…'"),
         ("request 123e4567-e89b-12d3-a456-426614174000 is lost", "request … is lost"),
@@ -151,3 +156,66 @@ def test_the_type_of_an_error_is_removed_only_from_the_start_of_its_message():
     assert cause_of(failed("Busy: was Busy: twice", "Busy")).text == "Busy: was Busy: twice"
     assert cause_of(failed("Busy today", "Busy")).text == "Busy: Busy today"
     assert cause_of(failed(": no type")).text == ": no type"
+
+
+def cause_of_raised(error):
+    return cause_of(failed(error_text(error), error_type_of(error))).text
+
+
+def test_a_group_of_errors_has_the_cause_of_its_first_and_keeps_its_type_for_retry_policies():
+    inner = ExceptionGroup("inner", [KeyError("rubric"), OSError("second")])
+    group = ExceptionGroup("unhandled errors in a TaskGroup", [inner])
+    retry = Retry()
+    retry.__cause__ = group
+    assert cause_of_raised(group) == cause_of_raised(retry) == "ExceptionGroup: KeyError: 'rubric'"
+    assert error_type_of(group) == "ExceptionGroup"
+    assert error_text(group).endswith("\nin: unhandled errors in a TaskGroup (1 sub-exception)")
+
+
+class Mark(pydantic.BaseModel):
+    score: int = pydantic.Field(le=10)
+    feedback: str
+
+
+@pytest.mark.parametrize(
+    ("text", "detail"),
+    [
+        ("<html>Bad gateway</html>", "json_invalid"),
+        ('{"score": 1}', "feedback missing"),
+        ('{"score": 11, "feedback": "[type=other]"}', "score less_than_equal"),
+    ],
+)
+def test_pydantics_errors_differ_by_field_and_kind(text, detail):
+    with pytest.raises(pydantic.ValidationError) as raised:
+        Mark.model_validate_json(text)
+    expected = f"ValidationError: … validation error for Mark: {detail}"
+    assert cause_of_raised(raised.value) == expected
+    assert cause_of_raised(ExceptionGroup("all", [raised.value])) == f"ExceptionGroup: {expected}"
+
+
+NAMES = ("anna", "ben", "carla", "dario", "Elif Kaya")
+
+
+async def test_five_causes_that_differ_in_a_quoted_value_are_one_that_selects_them_all():
+    files = [failed(f"the model's file {name!r} is lost", "OSError") for name in (*NAMES, "anna")]
+    others = [failed("the model's file 'anna' is lost", "OSError", "hint"), failed("'anna'")]
+    files[2].update_time.FromMilliseconds(7)
+    joined, *rest = await groups_of(*others, *files)
+    assert (joined.error, joined.count) == ("OSError: the model's file '…' is lost", 6)
+    assert (joined.task_id, joined.last_failed_ms, len(rest)) == ("t-3", 7, 2)
+    selected = [each for each in others + files if cause_of(each).has_id(joined.cause.cause_id)]
+    assert selected == files
+    assert cause_of(files[1]).has_id(cause_of(files[1]).cause_id)
+
+
+@pytest.mark.parametrize(
+    "errors",
+    [
+        [f"KeyError: {name!r}" for name in NAMES[:4]],
+        [f"Server error '{status} Failed' for url 'http://a/b'" for status in range(500, 505)],
+        [f"Error code: 400 - {{'message': 'no {name}'}}" for name in NAMES],
+    ],
+    ids=["few", "statuses", "responses"],
+)
+async def test_few_variants_statuses_and_the_responses_of_providers_stay_apart(errors):
+    assert len(await groups_of(*map(failed, errors))) == len(errors)

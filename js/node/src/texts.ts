@@ -27,13 +27,30 @@ function tracebackOf(error: unknown): string {
   return stacks.join("\nCaused by: ");
 }
 
+/** The message of an `AggregateError` says nothing about the cause, so its first error follows. */
+function withFirstError(error: Error, depth: number): string {
+  const message = String(error.message);
+  if (!(error instanceof AggregateError) || !error.errors.length || depth >= MAX_CAUSES) {
+    return message;
+  }
+  const [first] = error.errors;
+  const detail =
+    first instanceof Error ? `${first.name}: ${messageOf(first, depth + 1)}` : textOf(first);
+  return message ? `${message}: ${detail}` : detail;
+}
+
+function textOf(value: unknown): string {
+  return typeof value === "string" ? value : inspect(value, { depth: 0 });
+}
+
 /** Returns the error's message with those of its causes: `fetch` itself says only "fetch failed". */
-function messageOf(error: Error): string {
-  let text = String(error.message);
+function messageOf(error: Error, start = 1): string {
+  let text = withFirstError(error, start);
   let cause = error.cause;
-  for (let depth = 1; cause instanceof Error && depth < MAX_CAUSES; depth += 1) {
+  for (let depth = start; cause instanceof Error && depth < MAX_CAUSES; depth += 1) {
     // A connection that fails at several addresses has a code, but no message.
-    const detail = String(cause.message || ((cause as NodeJS.ErrnoException).code ?? ""));
+    const code = cause.message ? undefined : (cause as NodeJS.ErrnoException).code;
+    const detail = String(code ?? withFirstError(cause, depth + 1));
     if (!text.includes(detail)) text = text ? `${text}: ${detail}` : detail;
     cause = cause.cause;
   }
@@ -42,10 +59,7 @@ function messageOf(error: Error): string {
 
 function describe(error: unknown): { type: string; text: string; traceback: string } {
   try {
-    if (!(error instanceof Error)) {
-      const text = typeof error === "string" ? error : inspect(error, { depth: 0 });
-      return { type: "Error", text, traceback: "" };
-    }
+    if (!(error instanceof Error)) return { type: "Error", text: textOf(error), traceback: "" };
     const isPlanned = error instanceof Fail || error instanceof Retry;
     // As in Python, `Fail` and `Retry` only say how to go on, and their cause gives the type.
     const origin = isPlanned && error.cause instanceof Error ? error.cause : error;

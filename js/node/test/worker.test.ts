@@ -71,6 +71,20 @@ describe("a worker", { concurrency: true }, () => {
     await assert.rejects(run(type), { errorType: "RangeError", message: /failed: attempt 2$/ });
   });
 
+  it("names the first error of an AggregateError, and keeps its type", async (test) => {
+    const circular = new AggregateError([], "again");
+    circular.errors.push(circular);
+    const inner = new AggregateError([new RangeError("no rubric"), new Error("second")]);
+    const thrown = [new AggregateError([inner], "all failed"), circular];
+    const texts = [/^AggregateError: all failed: AggregateError: RangeError: no rubric$/, /again/];
+    const { type } = startWorker<number>(test, (job) => Promise.reject(thrown[job.data]));
+    for (const [data, text] of texts.entries()) {
+      const task = await gaia.enqueue(type, data, { maxRetries: 0 });
+      await assert.rejects(task.result(), { errorType: "AggregateError" });
+      assert.match((await stored(task.id)).lastError, text);
+    }
+  });
+
   it("delays the next attempt as Retry says", async (test) => {
     const { type } = startWorker(test, () => Promise.reject(new Retry("busy", { afterMs: 9e6 })));
     const { id } = await gaia.enqueue(type);
