@@ -12,9 +12,10 @@ pytest.importorskip("playwright.async_api")
 from gaia.task.v1 import task_pb2
 from playwright.async_api import expect
 
-from gaia_grpc.client import Client, Pause, Usage, Worker, current_job, task_filter
+from gaia_grpc.client import Client, Fail, Pause, Usage, Worker, current_job, task_filter
 from gaia_grpc.client.task_specs import new_task
 from tests.support.failed_flow import fail_flow
+from tests.support.served_peer import eventually
 from tests.support.waiting_flow import start_waiting_flow
 from tests.web.browser import check_access, use_sources, visit
 from tests.web.conftest import Site
@@ -138,9 +139,46 @@ async def test_actions_show_their_result_without_a_refresh(site: Site) -> None:
         await page.keyboard.press("Enter")
         await expect(page.locator(".task pre").first).to_have_text("ValueError: no rubric")
         await page.evaluate(DROP_CHANGES)
+        page.once("dialog", lambda dialog: dialog.accept())
         await page.get_by_role("button", name="Cancel task").click()
         await expect(page.locator("h1")).to_have_text(f"{task.task_id} Cancelled")
         await expect(page.locator(".task pre").first).to_have_text("cancelled on the operator page")
+
+
+async def test_a_group_that_fails_again_comes_back_and_a_double_click_counts_once(site: Site):
+    tasks, errors = site.client.tasks, ["the key is rejected"] * 2 + ["the essay is empty"]
+    await fail_tasks(site.client, "again", *errors)
+    *_, last = [each.task_id async for each in tasks.list(task_type="again")]
+    worker = Worker(site.client, name="unmended", concurrency=2)
+
+    @worker.task("again")
+    async def fail(job):
+        raise Fail(errors[0])
+
+    async with visit(site.browser, site.link("/cluster")) as operator:
+        page, questions = operator.page, []
+        page.on("dialog", lambda dialog: questions.append(dialog.message) or dialog.dismiss())
+        await page.get_by_role("row", name="again").get_by_role("button", name="See why").click()
+        shown = ["2 the key is rejectedTry 2 again", "1 the essay is emptyTry 1 again"]
+        await expect(page.locator(".why li")).to_have_text(shown)
+        async with worker:
+            await page.get_by_role("button", name="Try 2 again").click()
+            await expect(page.locator(".why [role=status]")).to_contain_text("in the queue again")
+            await eventually(lambda: worker.counters.failed == 2)
+        await expect(page.locator(".why li")).to_have_text(shown)
+
+        await page.get_by_role("search").locator("input").fill(last)
+        await page.keyboard.press("Enter")
+        await page.locator(".task header").get_by_role("button", name="Try again").click()
+        cancel = page.get_by_role("button", name="Cancel task")
+        await cancel.dispatch_event("click", {"detail": 2})
+        assert questions == []
+        await cancel.click()
+        assert questions == [f"Cancel {last}? Its unfinished children are cancelled too."]
+        await expect(page.locator("h1")).to_have_text(f"{last} Pending")
+    assert (await tasks.get(last)).task.state == task_pb2.TASK_STATE_PENDING
+    await tasks.cancel_all(task_filter(task_type="again"))
+    await tasks.delete_all(task_filter(task_type="again"))
 
 
 async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
@@ -211,6 +249,7 @@ async def test_any_task_is_reached_by_pages_or_its_key_and_can_be_cancelled(site
         await page.get_by_role("search").locator("input").fill(keys[7])
         await page.keyboard.press("Enter")
         await expect(page.locator("h1")).to_have_text(f"{ids[7]} Pending")
+        page.once("dialog", lambda dialog: dialog.accept())
         await page.get_by_role("button", name="Cancel task").click()
         await expect(page.locator("h1")).to_have_text(f"{ids[7]} Cancelled")
     await tasks.cancel_all(task_filter(task_type="many"))

@@ -572,6 +572,7 @@ export const cluster = {
   pause: "Pausieren", resume: "Fortsetzen", pauseReason: "Grund", pauseType: "Diesen Typ pausieren",
   typePaused: "Dieser Typ ist pausiert.", typeResumed: "Dieser Typ läuft wieder.",
   cancelTask: "Task abbrechen", cancelReason: "auf der Betriebsseite abgebrochen",
+  reallyCancel: (id) => `${id} abbrechen? Nicht beendete untergeordnete Tasks werden auch abgebrochen.`,
   course: "Schritte, Wartezeiten und untergeordnete Tasks",
   earlierRows: (count) => `${plural(count, "früherer Eintrag wird", "frühere Einträge werden")} nicht gezeigt.`,
   kinds: { step: () => "Schritt", sleep: () => "Wartezeit", signal: () => "Signal", children: (count) => plural(count, "Task", "Tasks") },

@@ -587,6 +587,7 @@ export const cluster = {
   pause: "Pause", resume: "Resume", pauseReason: "Reason", pauseType: "Pause this type",
   typePaused: "This type is paused.", typeResumed: "This type is resumed.",
   cancelTask: "Cancel task", cancelReason: "cancelled on the operator page",
+  reallyCancel: (id) => `Cancel ${id}? Its unfinished children are cancelled too.`,
   course: "Steps, waits and children",
   earlierRows: (count) => `${plural(count, "earlier entry is", "earlier entries are")} not shown.`,
   kinds: { step: () => "Step", sleep: () => "Sleep", signal: () => "Signal", children: (count) => plural(count, "child", "children") },

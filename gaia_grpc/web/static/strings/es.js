@@ -573,6 +573,7 @@ export const cluster = {
   pause: "Pausar", resume: "Reanudar", pauseReason: "Motivo", pauseType: "Pausar este tipo",
   typePaused: "Este tipo está en pausa.", typeResumed: "Este tipo se ha reanudado.",
   cancelTask: "Cancelar la tarea", cancelReason: "cancelada en la página de operación",
+  reallyCancel: (id) => `¿Cancelar ${id}? También se cancelan sus subtareas sin terminar.`,
   course: "Pasos, esperas y subtareas",
   earlierRows: (count) => `${plural(count, "entrada anterior no se muestra", "entradas anteriores no se muestran")}.`,
   kinds: { step: () => "Paso", sleep: () => "Espera", signal: () => "Señal", children: (count) => plural(count, "subtarea", "subtareas") },
