@@ -147,7 +147,7 @@ async def test_actions_show_their_result_without_a_refresh(site: Site) -> None:
 
 async def test_a_group_that_fails_again_comes_back_and_a_double_click_counts_once(site: Site):
     tasks, errors = site.client.tasks, ["the key is rejected"] * 2 + ["the essay is empty"]
-    await fail_tasks(site.client, "again", *errors)
+    await fail_tasks(site.client, "again", *errors, error_type="Fail")
     *_, last = [each.task_id async for each in tasks.list(task_type="again")]
     worker = Worker(site.client, name="unmended", concurrency=2)
 
@@ -159,7 +159,7 @@ async def test_a_group_that_fails_again_comes_back_and_a_double_click_counts_onc
         page, questions = operator.page, []
         page.on("dialog", lambda dialog: questions.append(dialog.message) or dialog.dismiss())
         await page.get_by_role("row", name="again").get_by_role("button", name="See why").click()
-        shown = ["2 the key is rejectedTry 2 again", "1 the essay is emptyTry 1 again"]
+        shown = ["2 Fail: the key is rejectedTry 2 again", "1 Fail: the essay is emptyTry 1 again"]
         await expect(page.locator(".why li")).to_have_text(shown)
         async with worker:
             await page.get_by_role("button", name="Try 2 again").click()
