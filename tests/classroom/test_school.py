@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from collections import Counter
 from dataclasses import replace
 from functools import partial
@@ -30,9 +31,14 @@ def wrong(report: ClassReport) -> list[tuple[str, str, str]]:
     return [(row.what, row.expected, row.found) for row in report.rows if not row.ok]
 
 
-async def test_a_class_of_many_minutes_is_audited_by_its_last_window(cluster1: Cluster) -> None:
+@pytest.fixture
+def cluster(request):
+    return request.getfixturevalue("cluster3" if os.environ.get("GAIA_LONG") else "cluster1")
+
+
+async def test_a_class_of_many_minutes_is_audited_by_its_last_window(cluster: Cluster) -> None:
     options = ClassOptions(students=3, minutes=7, speed=300.0, papers=6, bursts=1, seed=2)
-    report = await School(cluster1.addresses, options).run(cluster1.aio.heal)
+    report = await School(cluster.addresses, options).run(cluster.aio.heal)
     assert wrong(report) == []
     window = next(row for row in report.rows if "aggregated" in row.what)
     assert 0 < int(window.found) < 3 * 7 * 40
@@ -72,10 +78,10 @@ def test_the_demo_command_starts_its_own_peers(capsys: pytest.CaptureFixture[str
 
 @pytest.mark.uncounted
 def test_the_demo_command_tells_what_it_does(
-    cluster1: Cluster, capsys: pytest.CaptureFixture[str]
+    cluster: Cluster, capsys: pytest.CaptureFixture[str]
 ) -> None:
     arguments = ["--students", "6", "--minutes", "1", "--speed", "60"]
-    assert main(["demo", *arguments, "--cluster", ",".join(cluster1.addresses)]) == 0
+    assert main(["demo", *arguments, "--cluster", ",".join(cluster.addresses)]) == 0
     printed = capsys.readouterr().out
     assert "All 21 checks passed." in printed
     assert "alert opened: student-" in printed

@@ -17,13 +17,13 @@ def descend(depth):
     return descend(depth - 1) if depth else 0
 
 def compute():
+    print("busy", file=sys.stderr, flush=True)
     while True:
         descend(900)
 
 print_stacks_on_signal()
 sys.setswitchinterval(0.0005)
 threading.Thread(target=compute, daemon=True).start()
-print("busy", file=sys.stderr, flush=True)
 while True:
     time.sleep(0.001)
 """
@@ -43,5 +43,6 @@ def test_a_busy_process_survives_each_signal_and_prints_all_threads():
                     assert line, f"exit code {process.wait()}"
                     printed += line
                 assert printed.count("most recent call first") == 3
+                assert "in descend" in printed or "in compute" in printed
         finally:
             process.kill()

@@ -17,7 +17,9 @@ from tests.support.patience import PATIENCE_S
 pytestmark = pytest.mark.e2e
 
 
-@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(releases_with("flows.tar.xz")))
+@pytest.fixture(
+    scope="module", params=oldest_and_newest_in_ci(releases_with("flows.tar.xz"), "0.8.0")
+)
 def release(request):
     return request.param
 

@@ -17,16 +17,15 @@ CI runs every kind of test, and `make long` adds these repetitions:
   balancer and on the slow link.
 - Rolling upgrades: CI starts from the oldest and the newest release, `make long` from every one.
 - Releases in between: CI opens the stored data of each, and asks the leader. `make long` also asks
-  the followers, and adds their commands' JSON, the recorded calls of their roles, their shared
-  steps, the restore of their sealed backups at today's level, and further tests in a browser.
+  the followers, and adds their commands' JSON, the recorded calls of their roles,
+  the restore of their sealed backups at today's level, and further tests in a browser.
 - Pages: CI checks the accessibility of each page narrow and dark, and of the board and the
   operator's overview also wide and light. `make long` checks both for all, and calls each RPC in
   all encodings of connect-web.
 - Processes: CI forks most peers and commands from a process that has imported them. `make long`
   starts each one anew.
 - Chaos on JetStream: CI injects one fault of each class, `make long` every fault.
-- A whole class through the SDK: CI holds it while leaders are killed, `make long` also without a
-  fault. On an untested version of grpcio, only `make long` repeats the whole class of the stubs.
+- On an untested version of grpcio, only `make long` repeats the whole class of the stubs.
 - Random and long-running tests: CI runs the first seeds and short durations. `make long` adds more
   seeds, minutes and days.
 """

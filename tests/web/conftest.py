@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
@@ -35,7 +36,7 @@ class Site:
 @pytest.fixture(scope="module")
 def peer_count():
     """A module whose pages show the peers overrides this."""
-    return 1
+    return 3 if os.environ.get("GAIA_LONG") else 1
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
