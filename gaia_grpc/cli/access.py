@@ -50,7 +50,13 @@ from gaia_grpc.common.credentials import (
     make_token,
     read_credentials,
 )
-from gaia_grpc.errors import AlreadyExistsError, ConfigError, GaiaError, NotFoundError
+from gaia_grpc.errors import (
+    AlreadyExistsError,
+    ConfigError,
+    FailedPreconditionError,
+    GaiaError,
+    NotFoundError,
+)
 
 RETIRE = "7d"
 """Time for which the old tokens of a renewed principal still work."""
@@ -102,6 +108,14 @@ TaskTypesOption = Annotated[
         "--task-type", metavar="TYPE", help="A type that the caller may enqueue; repeatable."
     ),
 ]
+FollowTypesOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--follow-type",
+        metavar="TYPE",
+        help="Let the caller read, watch and signal all tasks of this type; repeatable.",
+    ),
+]
 LabelOption = Annotated[
     str, typer.Option("--label", help="A label for the token, such as the name of its device.")
 ]
@@ -137,6 +151,7 @@ def add(
     lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
     task_types: TaskTypesOption = None,
+    follow_types: FollowTypesOption = None,
     label: LabelOption = "",
     expires: ExpiresOption = None,
     count: CountOption = None,
@@ -151,8 +166,8 @@ def add(
     """
     if role not in ROLES:
         raise ConfigError(f"--role: {role!r} is not one of {', '.join(ROLES)}")
-    if role == "caller" and not task_types:
-        raise ConfigError("a caller needs --task-type for each type that it may enqueue")
+    if role == "caller" and not task_types and not follow_types:
+        raise ConfigError("a caller needs --task-type or --follow-type")
     if count and folder is None:
         raise ConfigError("--count needs --to DIR for the files")
     names = _numbered(name, count or 0)
@@ -165,23 +180,21 @@ def add(
         id_prefixes=prefixes or (),
         lms_only=lms_only,
         task_types=task_types or (),
+        follow_types=follow_types or (),
     )
     lifetime = parse_duration("--expires", expires)
     page = page_of(wanted.role, pages) if link else None
 
     async def run(client: Client) -> None:
-        for each in names:
-            if await _find(client, each) is not None:
-                raise AlreadyExistsError(
-                    f"{each} already exists: `gaia access renew {each}` makes another token"
-                )
+        await _check_unused(client, names)
         for each in names:
             wanted.principal_id, wanted.request_id = each, ""
-            await client.call(lambda peer: peer.access.PutPrincipal, wanted)
+            added = await client.call(lambda peer: peer.access.PutPrincipal, wanted)
             issue = access_pb2.IssueCredentialRequest(
                 principal_id=each, label=label, lifetime=lifetime
             )
             async with _removed_on_failure(client, each):
+                _check_follows(wanted, added.principal)
                 hand_over(each, await _issue(client, issue), folder, page)
             await _advise(client, wanted)
 
@@ -252,12 +265,22 @@ def set_classrooms(
     lms_only: LmsOnlyOption = None,
     student: StudentOption = "",
     task_types: TaskTypesOption = None,
+    no_task_types: Annotated[
+        bool, typer.Option("--no-task-types", help="Let the caller enqueue nothing.")
+    ] = False,
+    follow_types: FollowTypesOption = None,
+    no_follow_types: Annotated[
+        bool, typer.Option("--no-follow-types", help="Restrict the caller to its own tasks.")
+    ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Change the classrooms of an app, the task types of a caller, or the rights of a door.
 
-    Its tokens stay valid.
+    Its tokens stay valid. --task-type and --follow-type each replace their own list, and keep the
+    other one.
     """
+    if (task_types and no_task_types) or (follow_types and no_follow_types):
+        raise ConfigError("give either types or the option that removes them all")
 
     async def run(client: Client) -> None:
         known = await _existing(client, name)
@@ -269,9 +292,15 @@ def set_classrooms(
             all_classrooms=all_classrooms,
             id_prefixes=prefixes or (() if lms_only is None else known.id_prefixes),
             lms_only=lms_only,
-            task_types=task_types or (),
+            task_types=() if no_task_types else task_types or known.task_types,
+            follow_types=() if no_follow_types else follow_types or known.follow_types,
         )
+        if known.role == access_pb2.ROLE_CALLER and not (
+            request.task_types or request.follow_types
+        ):
+            raise ConfigError(f"{name} would have no rights left: use `gaia access remove {name}`")
         answer = await client.call(lambda peer: peer.access.PutPrincipal, request)
+        _check_follows(request, answer.principal)
         print(f"{name}: {', '.join(_reach(answer.principal)) or 'no classrooms'}")
 
     _with_client(cluster, run)
@@ -375,11 +404,15 @@ def _with_client(cluster: str, work: Any) -> None:
     run_async(run())
 
 
-async def _find(client: Client, name: str) -> access_pb2.Principal | None:
-    try:
-        return await _existing(client, name)
-    except NotFoundError:
-        return None
+async def _check_unused(client: Client, names: Sequence[str]) -> None:
+    for name in names:
+        try:
+            await _existing(client, name)
+        except NotFoundError:
+            continue
+        raise AlreadyExistsError(
+            f"{name} already exists: `gaia access renew {name}` makes another token"
+        )
 
 
 async def _existing(client: Client, name: str) -> access_pb2.Principal:
@@ -399,6 +432,14 @@ async def _removed_on_failure(client: Client, name: str) -> AsyncIterator[None]:
         except GaiaError:
             print_note(f"warning: {name} may exist without a token: `gaia access remove {name}`")
         raise
+
+
+def _check_follows(wanted: access_pb2.PutPrincipalRequest, stored: access_pb2.Principal) -> None:
+    """A peer of an earlier release ignores the field."""
+    if wanted.follow_types and not stored.follow_types:
+        raise FailedPreconditionError(
+            "no caller can follow a task type until every peer is upgraded", reason="FEATURE_LEVEL"
+        )
 
 
 def _numbered(name: str, count: int) -> list[str]:
@@ -454,8 +495,8 @@ async def _issue(client: Client, request: access_pb2.IssueCredentialRequest) -> 
 
 def _reach(principal: access_pb2.Principal) -> list[str]:
     """Returns the classrooms of an app, the task types of a caller, or the prefixes of a door."""
-    if principal.task_types:
-        return list(principal.task_types)
+    if principal.role == access_pb2.ROLE_CALLER:
+        return [*principal.task_types, *(f"follows {each}" for each in principal.follow_types)]
     if principal.all_classrooms:
         return ["all classrooms"]
     only = "only " if principal.lms_only else ""

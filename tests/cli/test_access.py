@@ -85,6 +85,31 @@ def principal(access: Access, name: str) -> Any:
     return json.loads(out)
 
 
+def test_the_types_that_a_caller_enqueues_and_follows_change_separately(access: Access) -> None:
+    assert access("add", "site", "--role", "caller", "--follow-type", "review")[0] == 0
+    assert principal(access, "site")["followTypes"] == ["review"]
+    assert "follows review" in access("list")[1]
+    for options, rights in (
+        ("--task-type essay", "essay, follows review"),
+        ("--follow-type chat --follow-type audit", "essay, follows audit, follows chat"),
+        ("--no-follow-types", "essay"),
+        ("--no-task-types --follow-type chat", "follows chat"),
+    ):
+        assert access("set", "site", *options.split())[:2] == (0, f"site: {rights}\n")
+    assert access("renew", "site", "--now")[0] == 0
+    assert "gaia access remove site" in access("set", "site", "--no-follow-types")[2]
+    assert "either" in access("set", "site", "--no-follow-types", "--follow-type", "a")[2]
+    assert principal(access, "site")["followTypes"] == ["chat"]
+
+
+def test_a_peer_that_ignores_follow_types_is_noticed(access: Access, monkeypatch) -> None:
+    monkeypatch.setattr("gaia_grpc.state.access.table.FOLLOW_LEVEL", 1_000)
+    add = ("add", "site", "--role", "caller", "--task-type", "essay")
+    assert "every peer is upgraded" in access(*add, "--follow-type", "review")[2]
+    assert access(*add)[0] == 0
+    assert "every peer is upgraded" in access("set", "site", "--follow-type", "review")[2]
+
+
 def test_an_added_teacher_gets_a_file_with_a_token_that_works(access: Access) -> None:
     code, out, err = access("add", "max", "--role", "teacher", "--label", "laptop")
     assert code == 0, err

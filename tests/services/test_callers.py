@@ -12,7 +12,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.client.resources import SessionsApi
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.services.access.rights import CALLER, JOIN
-from gaia_grpc.state.base.commands import CALLER_LEVEL
+from gaia_grpc.state.base.commands import CALLER_LEVEL, FOLLOW_LEVEL
 from tests.services.test_access import METHODS, answer
 from tests.support.secure_peer import add, as_, serve_school
 from tests.support.served_peer import failure_of
@@ -177,6 +177,42 @@ async def test_a_watch_of_a_future_id_ends_when_another_gets_that_id(school):
             assert not message.tasks
 
     assert (await failure_of(read_all())).reason == "NOT_FOUND"
+
+
+async def test_open_streams_end_when_a_type_is_no_longer_followed(school):
+    put = access_pb2.PutPrincipalRequest(principal_id="shop", role=CALLER, follow_types=["essay"])
+    await school.access.PutPrincipal(put, **as_("pat"))
+    task_id, tasks = await enqueue(school, "w1"), school.tasks
+    streams = [
+        tasks.WatchTasks(task_pb2.WatchTasksRequest(task_id=task_id), **as_("shop")),
+        tasks.WatchOutput(task_pb2.WatchOutputRequest(task_id=task_id), **as_("shop")),
+    ]
+    for stream in streams:
+        await stream.read()
+    put.follow_types[:] = ["mail"]
+    await school.access.PutPrincipal(put, **as_("pat"))
+    await tasks.CancelTask(task_pb2.CancelTaskRequest(task_id=task_id), **as_("w1"))
+
+    async def read_all(stream):
+        while message := await stream.read():
+            assert not message.HasField("task")
+
+    for stream in streams:
+        assert (await failure_of(read_all(stream))).reason == "NOT_FOUND"
+
+
+@pytest.mark.parametrize("follow_types", [["gaia wait"], [f"t{number}" for number in range(101)]])
+async def test_the_types_that_it_follows_are_ids_and_at_most_a_hundred(school, follow_types):
+    failed = await failure_of(add(school, "new", role=CALLER, follow_types=follow_types))
+    assert failed.code is grpc.StatusCode.INVALID_ARGUMENT
+
+
+async def test_nobody_follows_a_type_until_every_peer_is_upgraded():
+    async with serve_school() as school:
+        school.node.set_status(feature_level=FOLLOW_LEVEL - 1)
+        failed = await failure_of(add(school, "new", role=CALLER, follow_types=["essay"]))
+        await add(school, "new", role=CALLER, task_types=["essay"])
+    assert failed.metadata["required_feature_level"] == str(FOLLOW_LEVEL)
 
 
 async def test_only_a_caller_has_task_types(school):

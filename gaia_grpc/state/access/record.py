@@ -85,6 +85,7 @@ class Principal:
     id_prefixes: tuple[str, ...] = ()
     lms_only: bool = False
     task_types: tuple[str, ...] = ()
+    follow_types: tuple[str, ...] = ()
 
     def acts_for(self, *ids: str) -> bool:
         """Returns False for a door of an LMS unless all ids are that LMS's."""
@@ -102,6 +103,7 @@ class Principal:
             id_prefixes=self.id_prefixes,
             lms_only=self.lms_only,
             task_types=self.task_types,
+            follow_types=self.follow_types,
             credentials=[each.message() for each in self.credentials] if credentials else (),
             create_time=timestamp(self.create_ms),
             created_by=self.created_by,
@@ -120,6 +122,7 @@ class Principal:
             id_prefixes=self.id_prefixes,
             lms_only=self.lms_only,
             task_types=self.task_types,
+            follow_types=self.follow_types,
             create_ms=self.create_ms,
             created_by=self.created_by,
             credentials=[
@@ -159,6 +162,7 @@ def decode_principal(data: bytes) -> Principal:
         id_prefixes=tuple(stored.id_prefixes),
         lms_only=stored.lms_only,
         task_types=tuple(stored.task_types),
+        follow_types=tuple(stored.follow_types),
         create_ms=stored.create_ms,
         created_by=stored.created_by,
         credentials=tuple(

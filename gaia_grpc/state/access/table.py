@@ -39,6 +39,7 @@ from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import (
     CALLER_LEVEL,
     DOORS_LEVEL,
+    FOLLOW_LEVEL,
     LEAVING_LEVEL,
     PROBATION_LEVEL,
     SHARES_LEVEL,
@@ -130,6 +131,8 @@ class AccessTable:
         has_callers = self._context.feature_level >= CALLER_LEVEL
         if not has_callers:
             body.ClearField("task_types")
+        if self._context.feature_level < FOLLOW_LEVEL:
+            body.ClearField("follow_types")
         _check_fields(body, classrooms, has_doors, has_callers)
         if known is None:
             self._check_room()
@@ -144,6 +147,7 @@ class AccessTable:
             id_prefixes=tuple(sorted(set(body.id_prefixes))),
             lms_only=body.lms_only,
             task_types=tuple(sorted(set(body.task_types))),
+            follow_types=tuple(sorted(set(body.follow_types))),
         )
         self._store(record)
         return command_pb2.CommandResult(principal=record.message())
@@ -516,7 +520,9 @@ def _check_fields(
     is_too_new = (body.role == DOOR and not has_doors) or (body.role == CALLER and not has_callers)
     if body.role not in ROLES or is_too_new:
         raise refusal.invalid("role", "role is not set")
-    if (body.role == CALLER) != bool(body.task_types):
+    if body.follow_types and body.role != CALLER:
+        raise refusal.invalid("follow_types", "only a caller has follow_types")
+    if (body.role == CALLER) != bool(body.task_types or body.follow_types):
         raise refusal.invalid("task_types", "a caller needs task types, and no other role has any")
     if body.teacher_id and body.role != TEACHER:
         raise refusal.invalid("teacher_id", "only a teacher has a teacher_id")

@@ -47,10 +47,11 @@ class Check(Enum):
     READS_SESSION = "the session is no other principal's", ROLE_WORKER
     SESSION_NAME = "no other principal's failed session has the name", ROLE_WORKER
     TASK = "the task is the principal's, or becomes a worker's", ROLE_WORKER, ROLE_CALLER
+    SIGNAL = "READS_TASK; a worker stays in the school that it names", ROLE_WORKER, ROLE_CALLER
     NEW_TASKS = "the role `caller` has each type, and each dependency", ROLE_WORKER, ROLE_CALLER
-    READS_TASK = "the role `caller` owns the task; other roles share all", *_TASK_READERS
+    READS_TASK = "the role `caller` owns or follows the task; others share all", *_TASK_READERS
     WATCHES_TASK = "READS_TASK, for the task that the filter names", *_TASK_READERS
-    CHILDREN = "READS_TASK, for the parent that the list names", *_TASK_READERS
+    LISTS_TASKS = "READS_TASK, for the parent, or for each task with the key", *_TASK_READERS
     SCHEDULE = "the handler refuses another principal's schedule", ROLE_WORKER
     LOCK = "the lock is the caller's, or becomes so", ROLE_WORKER
     WAIT = "the peer names the wait that the same call has begun", ROLE_WORKER
@@ -124,7 +125,7 @@ class Query(Declaration):
     """For a list: how many records are read at once, and their field (services/listing.py)."""
 
     def __post_init__(self) -> None:
-        sets_owner = self.check in (Check.SESSION, Check.TASK, Check.LOCK)
+        sets_owner = self.check in (Check.SESSION, Check.TASK, Check.SIGNAL, Check.LOCK)
         invariant(not sets_owner, f"{self.check} may change the state, so no query can have it")
 
 
@@ -155,7 +156,7 @@ COMMANDS: Final[Mapping[str, Command]] = {
     "enqueue_child_tasks": Command(27, Check.SESSION, Scope.ENDING),
     "cancel_child_tasks": Command(29, Check.SESSION, Scope.ENDING, costly=True),
     "add_wait": Command(29, Check.SESSION, Scope.ENDING),
-    "send_signal": Command(29, Check.TASK, Scope.ENDING, costly=True),
+    "send_signal": Command(29, Check.SIGNAL, Scope.ENDING, costly=True),
     "claim_tasks": Command(1, Check.SESSION),
     "extend_claim": Command(1, Check.SESSION, Scope.ENDING),
     "complete_tasks": Command(1, Check.SESSION, Scope.ENDING),
@@ -256,7 +257,7 @@ QUERIES: Final[Mapping[str, Query]] = {
     "score_sessions": Query(1, Check.SHARED),
     "watch_sessions": Query(1, Check.SHARED),
     "get_task": Query(1, Check.READS_TASK),
-    "list_tasks": Query(1, Check.CHILDREN, chunk=(100, "tasks")),
+    "list_tasks": Query(1, Check.LISTS_TASKS, chunk=(100, "tasks")),
     "watch_tasks": Query(1, Check.WATCHES_TASK),
     "get_queue_stats": Query(1, Check.SHARED),
     "explain_assignment": Query(1, Check.SHARED),

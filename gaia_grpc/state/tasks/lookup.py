@@ -14,13 +14,39 @@ from gaia_grpc.state.tasks.record import (
 )
 
 
+class _NumbersByKey:
+    """Most keys have one task, and a list would cost memory."""
+
+    def __init__(self) -> None:
+        self._numbers: dict[str, int | list[int]] = {}
+
+    def add(self, key: str, number: int) -> None:
+        known = self._numbers.setdefault(key, number)
+        if isinstance(known, list):
+            known.append(number)
+        elif known != number:
+            self._numbers[key] = [known, number]
+
+    def remove(self, key: str, number: int) -> None:
+        known = self._numbers[key]
+        if isinstance(known, int):
+            del self._numbers[key]
+            return
+        del known[bisect_left(known, number)]
+        if len(known) == 1:
+            self._numbers[key] = known[0]
+
+    def get(self, key: str) -> Sequence[int]:
+        known = self._numbers.get(key, ())
+        return (known,) if isinstance(known, int) else known
+
+
 class TaskLookup:
     def __init__(self, context: Context) -> None:
         self._context = context
         self.by_number: dict[int, Task] = {}
         self._by_key: dict[tuple[str, str], Task] = {}
-        self._numbers_by_key: dict[str, int | list[int]] = {}
-        """The tasks with a key, in all scopes. Most keys have one, and a list would cost memory."""
+        self._roots, self._children = _NumbersByKey(), _NumbersByKey()
         self._runs = runs = NumberRuns()
         self.set_state = runs.set_state
         self.candidates_after = runs.candidates_after
@@ -33,26 +59,14 @@ class TaskLookup:
         self._runs.add(number, task.state, task.task_type)
         if (key := task.key) is not None:
             self._by_key[key] = task
-            known = self._numbers_by_key.setdefault(key[1], number)
-            if known == number:
-                return
-            if isinstance(known, int):
-                self._numbers_by_key[key[1]] = [known, number]
-            else:
-                known.append(number)
+            (self._children if task.parent else self._roots).add(key[1], number)
 
     def remove(self, task: Task) -> None:
         del self.by_number[task.number]
         self._runs.remove(task.number)
         if (key := task.key) is not None:
             del self._by_key[key]
-            known = self._numbers_by_key[key[1]]
-            if isinstance(known, int):
-                del self._numbers_by_key[key[1]]
-                return
-            del known[bisect_left(known, task.number)]
-            if len(known) == 1:
-                self._numbers_by_key[key[1]] = known[0]
+            (self._children if task.parent else self._roots).remove(key[1], task.number)
 
     def find(self, task_id: str) -> Task | None:
         return self.by_number.get(task_number_of(task_id))
@@ -80,10 +94,12 @@ class TaskLookup:
         """Returns the task of an idempotency key (principal, key), or None."""
         return self._by_key.get(key)
 
-    def numbers_with_key(self, key: str) -> Sequence[int]:
-        """Returns the tasks with this key, of all principals, schools and parents, ascending."""
-        known = self._numbers_by_key.get(key, ())
-        return (known,) if isinstance(known, int) else known
+    def numbers_with_key(self, key: str) -> tuple[Sequence[int], Sequence[int]]:
+        """Returns the roots and the children with this key, in all scopes, each ascending.
+
+        A key has at most one root for each principal and school, but a child in every flow.
+        """
+        return self._roots.get(key), self._children.get(key)
 
     def after(self, number: int) -> Iterator[Task]:
         """Yields the tasks with higher numbers, ascending."""

@@ -111,6 +111,10 @@ async def compare(worlds, path, request):
     return "OK" if isinstance(first[-1], Message) else first[-1].reason
 
 
+def is_task(record, task_id):
+    return record.DESCRIPTOR.name == "Task" and record.task_id == task_id
+
+
 async def explore(worlds, seed, only=()):
     """Makes every call, or `only` some, many times; returns the outcomes of each."""
     draw, world = random.Random(seed), worlds[0]
@@ -129,6 +133,8 @@ async def explore(worlds, seed, only=()):
             assert not METHODS[path].reads
             before, records = records, world.records()
             kept = [[each for each in at if not world.may_change(each)] for at in (before, records)]
+            if path.endswith("/SendSignal"):  # a worker may signal the task of another
+                kept = [[each for each in at if not is_task(each, request.task_id)] for at in kept]
             require_same(*kept, "the call changed things of others", path, request)
             own = list(filter(world.may_change, records))
             if all([await each.refill(own) for each in worlds]):

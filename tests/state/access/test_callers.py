@@ -17,8 +17,8 @@ MISSING = "t-000000009999"
 class Shop(School):
     """The callers `shop` and `other`, the worker `w1`, and a task from before it was secure."""
 
-    def __init__(self):
-        super().__init__()
+    def __init__(self, **options):
+        super().__init__(**options)
         self.ownerless = self.enqueue("old")
         self.secure()
         for name in ("shop", "other"):
@@ -246,8 +246,9 @@ def test_no_filter_widens_a_list_or_a_watch(shop):
         assert shop.listed(parent_task_id=flow, idempotency_key="k") == [child]
         assert shop.listed(parent_task_id=flow, claimed_by=shop.session_id) == []
         assert shop.listed(parent_task_id=flow, after_task_id=foreign) == [child]
+        assert shop.listed(idempotency_key="k") == []
         refusals = [
-            shop.query(list_tasks={"idempotency_key": "k"}).refusal,
+            shop.query(list_tasks={"task_type": "mail"}).refusal,
             shop.query(list_tasks={"after_task_id": flow}).refusal,
             shop.query(watch_tasks={"filter": {"task_type": "mail"}}).refusal,
         ]

@@ -18,8 +18,8 @@ def heartbeat(school):
 
 
 def task(school):
-    signal = {"task_id": school.enqueue(), "signal": "go", "value": b"1"}
-    return lambda: school.apply_fields(send_signal=signal)
+    task_id = school.enqueue()
+    return lambda: school.apply_fields(cancel_task={"task_id": task_id})
 
 
 def lock(school):

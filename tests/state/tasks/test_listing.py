@@ -110,7 +110,7 @@ def test_a_key_finds_its_tasks_in_all_scopes_until_they_are_removed():
         assert listed(log, idempotency_key="essay-7") == found
         loaded = restored(whole(log.machine))
         assert not list(differences(contents_of(log.machine), contents_of(loaded)))
-    assert list(log.tasks()._store._lookup._numbers_by_key) == ["essay-70"]
+    assert list(log.tasks()._store._lookup._roots._numbers) == ["essay-70"]
 
 
 @pytest.mark.parametrize(

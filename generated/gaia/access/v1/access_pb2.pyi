@@ -48,8 +48,8 @@ class _RoleEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Role.ValueType],
     """
     ROLE_CALLER: _Role.ValueType  # 7
     """Enqueues tasks of its task_types. It gets, watches, cancels and signals its own tasks, and
-    reads their output and children. The id of any other task gives NOT_FOUND. From feature level
-    29.
+    reads their output and children. With tasks of its follow_types it may do the same, except
+    cancel them. The id of any other task gives NOT_FOUND. From feature level 29.
     """
 
 class Role(_Role, metaclass=_RoleEnumTypeWrapper):
@@ -74,8 +74,8 @@ signs teachers in.
 """
 ROLE_CALLER: Role.ValueType  # 7
 """Enqueues tasks of its task_types. It gets, watches, cancels and signals its own tasks, and
-reads their output and children. The id of any other task gives NOT_FOUND. From feature level
-29.
+reads their output and children. With tasks of its follow_types it may do the same, except
+cancel them. The id of any other task gives NOT_FOUND. From feature level 29.
 """
 Global___Role: _TypeAlias = Role  # noqa: Y015
 
@@ -97,6 +97,7 @@ class Principal(_message.Message):
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
     LMS_ONLY_FIELD_NUMBER: _builtins.int
     TASK_TYPES_FIELD_NUMBER: _builtins.int
+    FOLLOW_TYPES_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name."""
     role: Global___Role.ValueType
@@ -131,6 +132,10 @@ class Principal(_message.Message):
     def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Types of the tasks that a caller may enqueue."""
 
+    @_builtins.property
+    def follow_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Types of the tasks that a caller may read, watch and signal, whoever has enqueued them."""
+
     def __init__(
         self,
         *,
@@ -146,10 +151,11 @@ class Principal(_message.Message):
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
         lms_only: _builtins.bool = ...,
         task_types: _abc.Iterable[_builtins.str] | None = ...,
+        follow_types: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["create_time", b"create_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_time", b"create_time", "created_by", b"created_by", "credentials", b"credentials", "follow_types", b"follow_types", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -409,6 +415,7 @@ class PutPrincipalRequest(_message.Message):
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
     LMS_ONLY_FIELD_NUMBER: _builtins.int
     TASK_TYPES_FIELD_NUMBER: _builtins.int
+    FOLLOW_TYPES_FIELD_NUMBER: _builtins.int
     principal_id: _builtins.str
     """Its name; required."""
     role: Global___Role.ValueType
@@ -440,7 +447,16 @@ class PutPrincipalRequest(_message.Message):
 
     @_builtins.property
     def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Types of the tasks that a caller may enqueue, 1 to 100. Other roles have none."""
+        """Types of the tasks that a caller may enqueue. It needs these or follow_types. Other roles have
+        none.
+        """
+
+    @_builtins.property
+    def follow_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """A caller may read, watch and signal all tasks of these types, and their descendants. A call
+        that names a school follows no task of another school. Other roles have none. From feature
+        level 30.
+        """
 
     def __init__(
         self,
@@ -455,10 +471,11 @@ class PutPrincipalRequest(_message.Message):
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
         lms_only: _builtins.bool | None = ...,
         task_types: _abc.Iterable[_builtins.str] | None = ...,
+        follow_types: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "lms_only", b"lms_only"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only", "all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "follow_types", b"follow_types", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "principal_id", b"principal_id", "request_id", b"request_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__lms_only: _TypeAlias = _typing.Literal["lms_only"]  # noqa: Y015
     _WhichOneofArgType__lms_only: _TypeAlias = _typing.Literal["_lms_only", b"_lms_only"]  # noqa: Y015

@@ -38,6 +38,7 @@ class PrincipalRecord(_message.Message):
     ID_PREFIXES_FIELD_NUMBER: _builtins.int
     LMS_ONLY_FIELD_NUMBER: _builtins.int
     TASK_TYPES_FIELD_NUMBER: _builtins.int
+    FOLLOW_TYPES_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Index of the log entry that created it. Records of its things name it as their owner."""
     principal_id: _builtins.str
@@ -72,6 +73,10 @@ class PrincipalRecord(_message.Message):
     def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Task types of a caller, sorted."""
 
+    @_builtins.property
+    def follow_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Task types that a caller follows, sorted."""
+
     def __init__(
         self,
         *,
@@ -88,10 +93,11 @@ class PrincipalRecord(_message.Message):
         id_prefixes: _abc.Iterable[_builtins.str] | None = ...,
         lms_only: _builtins.bool = ...,
         task_types: _abc.Iterable[_builtins.str] | None = ...,
+        follow_types: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_ms", b"create_ms", "created_by", b"created_by", "credentials", b"credentials", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "number", b"number", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_classrooms", b"all_classrooms", "classroom_ids", b"classroom_ids", "create_ms", b"create_ms", "created_by", b"created_by", "credentials", b"credentials", "follow_types", b"follow_types", "id_prefixes", b"id_prefixes", "lms_only", b"lms_only", "number", b"number", "principal_id", b"principal_id", "role", b"role", "student_id", b"student_id", "task_types", b"task_types", "teacher_id", b"teacher_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -185,7 +185,7 @@ def rosters():
     log.do(change_classroom=room | groups | {"members_url": "https://lms.test/5b"})
     log.do(put_seats=room | {"seats": [{"place": 2, "student_id": "a"}], "turned": True})
     log.add("app", "ROLE_APP", classroom_ids=["5b"], student_id="a")
-    log.add("shop", "ROLE_CALLER", task_types=["essay"])
+    log.add("shop", "ROLE_CALLER", task_types=["essay"], follow_types=["review"])
     log.add("head", "ROLE_APP", all_classrooms=True)
     log.add("door", "ROLE_DOOR", id_prefixes=["lms:"], lms_only=True)
     issued = log.issue("app", "tablet", label="tablet", lifetime_ms=HOUR, retire_others_ms=MINUTE)

@@ -1,0 +1,248 @@
+"""Callers that follow a type, workers that signal, and the keys of hidden tasks."""
+
+import pytest
+from gaia.access.v1.access_pb2 import ROLE_CALLER
+
+from gaia_grpc.state.base.commands import FOLLOW_LEVEL
+from gaia_grpc.state.tasks import queries
+from gaia_grpc.state.tasks.lookup import TaskLookup
+from tests.state.access import test_callers as callers
+from tests.state.access.school import WORKER, School
+from tests.state.access.test_callers import ALL, NONE, Shop
+from tests.state.snapshot_checks import restored, whole
+
+FOLLOWED = ["", "", "", "", "NOT_YOURS", "", "NOT_YOURS"]
+"""It watches, gets, lists children and reads output; can't depend; signals; and can't cancel."""
+KEYED = {"tasks": [{"task_type": "essay", "idempotency_key": "k"}]}
+
+
+@pytest.fixture
+def shop():
+    return Shop()
+
+
+def follow(log, *follow_types):
+    body = {"principal_id": "shop", "role": ROLE_CALLER, "task_types": ["essay", "mail"]}
+    return log.do(put_principal=body | {"follow_types": follow_types}).principal.follow_types
+
+
+def reasons(shop, task_id, **outer):
+    return [each.reason for each in shop.refusals("shop", task_id, **outer)]
+
+
+def submit(log, token="shop", **outer):
+    with log.caller(token):
+        return log.do(enqueue_tasks=KEYED, **outer).tasks.tasks[0].task_id
+
+
+def add_again(log):
+    log.do(delete_principal={"principal_id": "shop"})
+    log.add("shop", ROLE_CALLER, task_types=["essay"])
+
+
+def signal(shop, task_id, **outer):
+    with shop.caller("w1"):
+        body = {"task_id": task_id, "signal": "go", "value": b"1"}
+        return shop.apply_fields(send_signal=body, **outer).refusal.reason
+
+
+def with_schools(shop):
+    for school_id in ("oak", "elm"):
+        shop.do(put_school={"school_id": school_id})
+    return shop
+
+
+@pytest.mark.parametrize(
+    "make",
+    [
+        callers.of_the_open_cluster,
+        callers.of_a_flow_of_the_open_cluster,
+        callers.of_an_operator,
+        callers.of_a_schedule,
+        callers.of_a_deleted_caller,
+        callers.of_an_earlier_caller_of_its_name,
+        callers.of_a_flow_of_another_caller,
+    ],
+)
+def test_it_follows_a_task_of_any_origin_until_the_right_is_withdrawn(shop, make):
+    task_id = make(shop)
+    assert follow(shop, "old", "essay", "old") == ["essay", "old"]
+    shop.machine = restored(whole(shop.machine))
+    assert reasons(shop, task_id) == FOLLOWED
+    follow(shop, "ess", "essay.long")
+    assert shop.reach("shop", task_id) == NONE
+
+
+def test_it_follows_descendants_and_no_ancestors(shop):
+    flow = shop.task_of("other")
+    child = shop.child_of("essay", "part")
+    grandchild = shop.child_of("part", "leaf")
+    follow(shop, "part")
+    assert shop.reach("shop", flow) == NONE
+    assert reasons(shop, child) == reasons(shop, grandchild) == FOLLOWED
+    follow(shop, "essay")
+    assert reasons(shop, grandchild) == FOLLOWED
+
+
+def test_it_reads_the_content_and_its_signal_leaves_the_flow_to_its_owner(shop):
+    flow = shop.task_of("other", payload=b"draft")
+    follow(shop, "essay")
+    with shop.caller("shop"):
+        shop.do(send_signal={"task_id": flow, "signal": "verdict", "value": b"yes"})
+        [wait] = shop.listed(parent_task_id=flow)
+        assert (shop.task(flow).payload, shop.task(wait).result) == (b"draft", b"yes")
+    follow(shop)
+    assert shop.reach("shop", wait) == NONE
+    assert shop.reach("other", flow) == ALL
+
+
+def test_a_call_that_names_a_school_follows_no_task_of_another(shop):
+    of_oak = submit(with_schools(shop), "other", school_id="oak")
+    of_none = shop.task_of("other")
+    follow(shop, "essay")
+    assert shop.reach("shop", of_oak, school_id="elm") == NONE
+    for task_id, school_id in ((of_oak, "oak"), (of_oak, ""), (of_none, "elm")):
+        assert reasons(shop, task_id, school_id=school_id) == FOLLOWED
+
+
+def test_only_a_caller_follows_and_that_lets_it_enqueue_nothing(shop):
+    body = {"principal_id": "x", "role": WORKER, "follow_types": ["essay"]}
+    assert shop.refuse(put_principal=body).field == "follow_types"
+    shop.add("x", ROLE_CALLER, follow_types=["essay"])
+    with shop.caller("x"):
+        assert shop.refuse(enqueue_tasks=KEYED).reason == "NOT_YOURS"
+
+
+def test_a_worker_signals_the_flows_of_its_school_and_its_own(shop):
+    of_oak = submit(with_schools(shop), school_id="oak")
+    own = submit(shop, "w1", school_id="oak")
+    assert signal(shop, of_oak, school_id="elm") == "NOT_YOURS"
+    assert signal(shop, of_oak, school_id="oak") == signal(shop, of_oak) == ""
+    assert signal(shop, own, school_id="elm") == signal(shop, submit(shop), school_id="elm") == ""
+    assert signal(shop, callers.MISSING) == "NOT_FOUND"
+    with shop.caller("w1"):
+        assert shop.refuse(cancel_task={"task_id": of_oak}).reason == "NOT_YOURS"
+
+
+@pytest.mark.parametrize(("level", "reason"), [(FOLLOW_LEVEL - 1, "NOT_YOURS"), (FOLLOW_LEVEL, "")])
+def test_from_its_level_a_signal_needs_no_ownership_and_gives_none(level, reason):
+    shop = Shop(level=level)
+    assert signal(shop, shop.task_of("shop")) == reason
+    assert not signal(shop, shop.ownerless)
+    shop.add("w2", WORKER)
+    with shop.caller("w2"):
+        assert shop.apply_fields(cancel_task={"task_id": shop.ownerless}).refusal.reason == reason
+
+
+def test_below_its_level_nobody_follows_and_a_key_finds_any_task():
+    shop = Shop(level=FOLLOW_LEVEL - 1)
+    assert not follow(shop, "essay")
+    first = submit(shop, request_id="r")
+    add_again(shop)
+    assert submit(shop) == submit(shop, request_id="r") == first
+
+
+def from_the_open_cluster(**outer):
+    log = School()
+    first = log.do(enqueue_tasks=KEYED, **outer).tasks.tasks[0].task_id
+    log.secure().add("shop", ROLE_CALLER, task_types=["essay"])
+    return log, first
+
+
+def from_a_predecessor(**outer):
+    log = Shop()
+    first = submit(log, **outer)
+    add_again(log)
+    return log, first
+
+
+earlier_tasks = pytest.mark.parametrize("make", [from_the_open_cluster, from_a_predecessor])
+
+
+@earlier_tasks
+def test_the_key_of_a_hidden_task_adds_one_new_task(make):
+    log, first = make()
+    with log.caller("shop"):
+        twins = log.do(enqueue_tasks={"tasks": KEYED["tasks"] * 2}).tasks
+        second = twins.tasks[0].task_id
+        assert (twins.existing, twins.tasks[1].task_id) == ([False, True], second)
+        assert log.task(second).task_id != first
+    log.machine = restored(whole(log.machine))
+    assert submit(log) == second
+    follow(log, "essay")
+    assert submit(log) == second
+
+
+@earlier_tasks
+def test_the_key_of_a_hidden_task_is_free_for_other_content(make):
+    log, first = make()
+    with log.caller("shop"):
+        assert log.enqueue("essay", idempotency_key="k", payload=b"other") != first
+
+
+@earlier_tasks
+def test_the_key_of_a_followed_task_finds_it(make):
+    log, first = make()
+    follow(log, "essay")
+    assert submit(log) == first
+
+
+@earlier_tasks
+def test_a_request_id_returns_no_hidden_task(make):
+    log, first = make(request_id="r")
+    with log.caller("shop"):
+        assert log.refuse(enqueue_tasks=KEYED, request_id="r").reason == "REQUEST_ID_REUSED"
+    follow(log, "essay")
+    assert submit(log, request_id="r") == first
+
+
+def test_a_key_outlasts_the_task_of_the_predecessor():
+    log, first = from_a_predecessor()
+    second = submit(log)
+    log.do(cancel_task={"task_id": first})
+    log.advance(400 * 86_400_000)
+    assert log.listed(idempotency_key="k") == [second]
+    assert submit(log) == second
+
+
+def test_a_callers_sight_ends_with_its_call():
+    log, first = from_the_open_cluster()
+    log.add("w1", WORKER)
+    second = submit(log)
+    assert submit(log, "w1") == first
+    with log.caller("shop"):
+        log.task(second)
+    assert len(log.ask(list_tasks={"idempotency_key": "k"}).list_tasks.tasks) == 2
+
+
+def test_a_list_by_key_has_its_own_and_followed_roots(shop, monkeypatch):
+    monkeypatch.setattr(queries, "EXAMINED_PER_PAGE", 1)
+    mail = shop.task_of("other", "mail", idempotency_key="k")
+    own, essay = submit(shop), submit(shop, "w1")
+    with shop.caller("shop"):
+        page = shop.ask(list_tasks={"idempotency_key": "k"}).list_tasks
+    assert ([each.task_id for each in page.tasks], page.next_page_token) == ([own], "")
+    monkeypatch.undo()
+    child = shop.child_of("essay", "part")
+    late = submit(shop, "pat")
+    follow(shop, "essay")
+    with shop.caller("shop"):
+        assert shop.listed(idempotency_key="k") == [own, essay, late]
+        assert shop.listed(idempotency_key="k", newest_first=True, page_size=2) == [late, essay]
+    everything = [mail, own, essay, child, late]
+    assert shop.listed(idempotency_key="k") == everything
+    assert shop.listed(idempotency_key="k", newest_first=True) == everything[::-1]
+
+
+def test_a_list_by_key_looks_at_no_child_with_that_key(monkeypatch):
+    looked_at, find = [], TaskLookup.find
+    monkeypatch.setattr(TaskLookup, "find", lambda *each: looked_at.append(each[1]) or find(*each))
+    shop = Shop()
+    for _ in range(5):
+        shop.task_of("other")
+        shop.child_of("essay", "part")
+    own = submit(shop)
+    looked_at.clear()
+    with shop.caller("shop"):
+        assert shop.listed(idempotency_key="k") == [own]
+    assert set(looked_at) - {""} == {own}
