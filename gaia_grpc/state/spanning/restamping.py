@@ -26,8 +26,13 @@ from gaia_grpc.state.history.store import KeyHistory
 from gaia_grpc.state.lessons.book import MAX_LESSON_MS
 from gaia_grpc.state.lessons.lesson import Lesson
 from gaia_grpc.state.tasks.record import OPEN_STATES, SCHEDULED
+from gaia_grpc.state.tasks.waiting_results import NO_ROOM_TYPE
 from gaia_grpc.state.windows import columns
 from gaia_grpc.state.windows.timelines import LIVE
+
+CANCELLED_DELAY_LEVEL: Final = 30
+"""A delay keeps its end also if its task was cancelled, since that can be undone."""
+CANCEL_AND_UNDO: Final = (task_pb2.TASK_EVENT_KIND_CANCELLED, task_pb2.TASK_EVENT_KIND_REQUEUED)
 
 LOG_TIMES: Final[Mapping[str, str]] = {
     "Alert": "create_time",
@@ -87,7 +92,9 @@ TIMELINE_TIMES: Final[Mapping[str, str]] = {
 """The fields in the time of their timeline, which is log time for live metrics."""
 
 
-def restamp(section: str, records: Sequence[bytes], shift: Shift) -> Iterator[bytes]:
+def restamp(
+    section: str, records: Sequence[bytes], shift: Shift, feature_level: int
+) -> Iterator[bytes]:
     """Yields the records of a section with their times moved."""
     kind, is_live = type(getattr(snapshot_pb2.SnapshotRecord(), section)), True
     if not _has_times(kind.DESCRIPTOR):
@@ -97,6 +104,9 @@ def restamp(section: str, records: Sequence[bytes], shift: Shift) -> Iterator[by
         record: Any = kind.FromString(data)
         if not getattr(record, "further_piece", False):  # a piece names no timeline
             is_live = getattr(record, "timeline_id", LIVE) == LIVE
+        if kind is snapshot_pb2.TaskRecord and _delayed_ms(record, feature_level) > shift.since_ms:
+            # A delay from before the shift ends when it should, however far away that is.
+            record.available_ms = shift.move(record.available_ms)
         _move(record, shift, is_live)
         yield record.SerializeToString(deterministic=True)
 
@@ -149,14 +159,23 @@ def _session(record: snapshot_pb2.SessionRecord, shift: Shift) -> None:
     record.paused_ms += shift.move(record.last_heartbeat_ms) - record.last_heartbeat_ms
 
 
-def _task(record: snapshot_pb2.TaskRecord, shift: Shift) -> None:
-    # A delay from before the shift ends when it should, however far away that is.
+def _delayed_ms(record: snapshot_pb2.TaskRecord, feature_level: int) -> int:
+    """Returns when the task got its `available_ms`. In doubt it is later, so that no task hangs."""
     if record.task_type == WAIT_TYPE:  # it keeps its end also through a cancel and a requeue
-        is_moved = record.create_ms > shift.since_ms
-    else:
-        is_moved = record.state != SCHEDULED or record.update_ms > shift.since_ms
-    if is_moved:
-        record.available_ms = shift.move(record.available_ms)
+        return record.create_ms
+    if feature_level < CANCELLED_DELAY_LEVEL:
+        return record.update_ms if record.state == SCHEDULED else record.available_ms
+    if record.available_ms <= record.update_ms:
+        return record.available_ms
+    for event in reversed(record.history):
+        if event.kind not in CANCEL_AND_UNDO:
+            # A task that waits for room is delayed again without an event.
+            is_cause = event.claim_token == record.claim_token and event.error_type != NO_ROOM_TYPE
+            return event.time_ms if is_cause else record.update_ms
+    return record.update_ms if record.claim_token or record.depends_on else record.create_ms
+
+
+def _task(record: snapshot_pb2.TaskRecord, shift: Shift) -> None:
     if record.deadline_ms and record.state not in OPEN_STATES:  # else it is in work time
         record.deadline_ms += shift.move(record.update_ms) - record.update_ms
 

@@ -1,0 +1,76 @@
+"""The delay of a cancelled task, when a skip of log time is taken back and the cancel is undone."""
+
+import pytest
+
+from gaia_grpc.state.spanning.restamping import CANCELLED_DELAY_LEVEL
+from tests.state.tasks.flows import FlowLog, bulk
+
+DAY_MS = 86_400_000
+SKIP_MS, DELAY_MS = 100 * DAY_MS, 200 * DAY_MS
+
+
+def enqueued(log):
+    return log.enqueue("flow", delay_ms=DELAY_MS)
+
+
+def retried(log):
+    return log.fail(log.begin(), retry_delay_ms=DELAY_MS).task_id
+
+
+def unblocked(log):
+    first = log.begin()
+    task_id = log.enqueue("flow", delay_ms=DELAY_MS, depends_on=[first.task_id])
+    log.complete(first)
+    return task_id
+
+
+def delay_left_ms(make, steps, level=CANCELLED_DELAY_LEVEL):
+    """Runs the steps, and returns how long the task that `make` has delayed must still wait."""
+    log = FlowLog(("task.retention", "300d"), level=level)
+    real_ms = log.now_ms
+    for step in steps.split():
+        match step:
+            case "delay":
+                task_id = make(log)
+            case "cancel":
+                _, [cancel] = bulk(log, "CANCEL", task_type="flow")
+            case "undo":
+                bulk(log, "REQUEUE", cancel_id=cancel.cancel_id)
+            case "skip":
+                log.off_for(SKIP_MS)
+            case "back":
+                log.do(catch_up={"to_ms": real_ms, "clocks": 2, "agreed": True})
+                log.do(take_back_skips={})
+    assert log.machine.calendar.taken_back_ms == SKIP_MS
+    return log.task(task_id).available_time.ToMilliseconds() - real_ms
+
+
+@pytest.mark.parametrize("make", [enqueued, retried, unblocked])
+@pytest.mark.parametrize(
+    "steps",
+    [
+        "delay skip back",
+        "delay cancel skip back undo",
+        "delay skip cancel back undo",
+        "delay skip cancel undo back",
+        "skip delay cancel back undo",
+        "skip delay cancel undo back",
+    ],
+)
+def test_a_delay_keeps_its_length(make, steps):
+    assert delay_left_ms(make, steps) == DELAY_MS
+
+
+def test_below_its_level_the_delay_is_shortened():
+    left_ms = delay_left_ms(enqueued, "delay cancel skip back undo", CANCELLED_DELAY_LEVEL - 1)
+    assert left_ms == DELAY_MS - SKIP_MS
+
+
+def test_a_delay_that_leaves_no_event_moves_back_with_the_skip():
+    log = FlowLog()
+    real_ms, task_id = log.now_ms, log.enqueue("flow")
+    log.off_for(SKIP_MS)
+    assert log.suspend(log.take("flow"), seconds=9) == "SCHEDULED"
+    log.do(catch_up={"to_ms": real_ms, "clocks": 2, "agreed": True})
+    log.do(take_back_skips={})
+    assert log.task(task_id).available_time.ToMilliseconds() == real_ms + 9_000
