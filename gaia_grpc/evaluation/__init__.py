@@ -12,6 +12,7 @@
     replayed.py         T2: the same logs through a running cluster
     typing_honesty.py   T4: typing alone says nothing
     recorded_classes.py T6: the same logs as classes, through the state machine
+    senders.py          T6: sends them as metrics, or as answers to sets
     teacher_list.py     T6: scores the list and the pushes, beside a simple rule
     list_report.py      T6: its tables and targets
     scores.py           scores of predictors, with intervals

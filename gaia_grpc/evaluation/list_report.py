@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from gaia_grpc.evaluation.logs import App
+from gaia_grpc.evaluation.logs import App, Log
 from gaia_grpc.evaluation.points import GRID_MS
-from gaia_grpc.evaluation.recorded_classes import CLASS_SIZE, replay
+from gaia_grpc.evaluation.recorded_classes import CLASS_SIZE, replay, sittings
 from gaia_grpc.evaluation.report import Target, table
+from gaia_grpc.evaluation.senders import MAX_QUESTIONS, ByMetrics, BySets, Sender, as_answers
 from gaia_grpc.evaluation.teacher_list import (
     MIN_BASE_RATE,
     Board,
@@ -25,6 +26,9 @@ HEAD = (
     "app", "base rate", "students listed", "listings that are right", "struggle that is listed",
     "first name right", "pushes a student and hour", "pushes that are right",
 )  # fmt: skip
+MAX_PUSHES = 1.7
+MAX_DIFFERENCE = 0.03
+"""Between the scores of the same answers as metrics and to sets."""
 
 
 class Row(NamedTuple):
@@ -39,7 +43,8 @@ class Row(NamedTuple):
 
 def judge(apps: Mapping[str, App]) -> tuple[list[str], list[Target]]:
     """Replays all apps; returns the texts of the section, and its targets."""
-    rows = [_score(name, app) for name, app in apps.items()]
+    logs = {name: sittings(app) for name, app in apps.items()}
+    rows = [_score(name, own, ByMetrics(name)) for name, own in logs.items()]
     counted = [each for each in rows if each.base_rate >= MIN_BASE_RATE]
     means = _means(counted)
     texts = [
@@ -53,22 +58,51 @@ def judge(apps: Mapping[str, App]) -> tuple[list[str], list[Target]]:
         table(HEAD, [_line(each) for each in (*rows, means)]),
         f"The mean leaves out apps with a base rate below {MIN_BASE_RATE}.\n",
     ]
-    return texts, _targets(means)
+    set_texts, set_targets = _compare_sets({each.name: logs[each.name] for each in counted})
+    return texts + set_texts, _targets(means) + set_targets
 
 
-def _score(name: str, app: App) -> Row:
-    looks = replay(name, app)
+def _compare_sets(logs: Mapping[str, Sequence[Log]]) -> tuple[list[str], list[Target]]:
+    by_metrics, by_sets = [], []
+    for name, own in logs.items():
+        answers = [each for each in map(as_answers, own) if each.metrics]
+        by_metrics.append(_score(f"{name}, as metrics", answers, ByMetrics(name)))
+        by_sets.append(_score(f"{name}, to sets", answers, BySets()))
+    metrics, sets = _means(by_metrics, ", as metrics"), _means(by_sets, ", to sets")
+    rows = [row for pair in zip(by_metrics, by_sets, strict=True) for row in pair]
+    texts = [
+        "### The same answers to GAIA's own sets\n",
+        "Each answer is handed in to a number question, by the command of the students' page. Both"
+        " paths leave out what sets can't express: hints, all other metrics, and a student's work"
+        f" after {MAX_QUESTIONS} questions.\n",
+        table(HEAD, [_line(each) for each in (*rows, metrics, sets)]),
+    ]
+    differences = {
+        "listings that are right": sets.gaia.right - metrics.gaia.right,
+        "struggle that is listed": sets.gaia.found - metrics.gaia.found,
+        "first name right": sets.gaia.first - metrics.gaia.first,
+    }
+    targets = [
+        _at_most(f"sets differ from metrics: {what}", abs(difference), MAX_DIFFERENCE)
+        for what, difference in differences.items()
+    ]
+    targets.append(_at_most("sets: pushes a student and hour", sets.pushes.an_hour, MAX_PUSHES))
+    return texts, targets
+
+
+def _score(name: str, logs: Sequence[Log], sender: Sender) -> Row:
+    looks = replay(logs, sender)
     lists = score_list(looks, Board()), score_list(looks, simple_rule)
     return Row(name, base_rate(looks), *lists, score_pushes(looks))
 
 
-def _means(rows: Sequence[Row]) -> Row:
+def _means(rows: Sequence[Row], path: str = "") -> Row:
     def of(scores: Sequence[Sequence[float]], size: int) -> list[float]:
         return [mean(each[at] for each in scores) for at in range(size)]
 
     size = len(ListScore._fields)
     return Row(
-        f"mean of {len(rows)} apps",
+        f"mean of {len(rows)} apps{path}",
         mean(each.base_rate for each in rows),
         ListScore(*of([each.gaia for each in rows], size)),
         ListScore(*of([each.simple for each in rows], size)),
@@ -87,20 +121,21 @@ def _line(row: Row) -> list[str]:
     ]
 
 
-def _targets(means: Row) -> list[Target]:
-    def at_most(what: str, found: float, limit: float) -> Target:
-        return Target("T6", what, f"<= {limit:.2f}", f"{found:.3f}", found <= limit)
+def _at_most(what: str, found: float, limit: float) -> Target:
+    return Target("T6", what, f"<= {limit:.2f}", f"{found:.3f}", found <= limit)
 
+
+def _targets(means: Row) -> list[Target]:
     def at_least(what: str, found: float, limit: float) -> Target:
         return Target("T6", what, f">= {limit:.2f}", f"{found:.3f}", found >= limit)
 
     own = means.gaia
     return [
-        at_most("students listed", own.listed, 0.25),
+        _at_most("students listed", own.listed, 0.25),
         at_least("listings that are right", own.right, 0.38),
         at_least("the same, minus the simple rule's", own.right - means.simple.right, 0.0),
         at_least("struggle that is listed", own.found, 0.42),
         at_least("first name right", own.first, 0.47),
-        at_most("pushes a student and hour", means.pushes.an_hour, 1.7),
+        _at_most("pushes a student and hour", means.pushes.an_hour, MAX_PUSHES),
         at_least("pushes that are right", means.pushes.right, 0.40),
     ]

@@ -13,13 +13,12 @@ from random import Random
 from typing import NamedTuple
 
 from gaia.alert.v1 import alert_pb2
-from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.classroom.recordings import RecordedMetric
 from gaia_grpc.evaluation.logs import App, Log
 from gaia_grpc.evaluation.points import GRID_MS, SEED, label_of
+from gaia_grpc.evaluation.senders import Sender
 from gaia_grpc.state.detector.answers import LAST_ANSWERS, WINDOW_MS
-from gaia_grpc.state.offline import OfflineState
 
 CLASS_SIZE = 25
 MINUTE_MS = 60_000
@@ -27,9 +26,8 @@ PAUSE_MS = 15 * MINUTE_MS
 """A longer pause ends a sitting."""
 MIN_SITTING_MS, MAX_SITTING_MS = 6 * MINUTE_MS, 45 * MINUTE_MS
 SEND_MS = 10_000
-"""Each student's metrics of this time are one batch."""
+"""An app sends each student's metrics of this time as one batch."""
 BEGIN_MS = 1_000_000_000
-TIMELINE = "classes"
 
 
 class Seat(NamedTuple):
@@ -77,12 +75,12 @@ def _cut(log: Log) -> Iterator[Log]:
         begin = end
 
 
-def replay(app_name: str, app: App, settings: Sequence[tuple[str, str]] = ()) -> list[list[Seat]]:
+def replay(logs: Sequence[Log], sender: Sender) -> list[list[Seat]]:
     """Returns each look at each class: the seats of the students who are still working.
 
     The classes follow one another, so that the app's base rate is learnt.
     """
-    school, logs = _School(app_name, settings), sittings(app)
+    school = _School(sender)
     looks: list[list[Seat]] = []
     for room, first in enumerate(range(0, len(logs), CLASS_SIZE)):
         members = logs[first : first + CLASS_SIZE]
@@ -93,18 +91,17 @@ def replay(app_name: str, app: App, settings: Sequence[tuple[str, str]] = ()) ->
 class _School:
     """A state machine, and a subscriber to its alerts."""
 
-    def __init__(self, app_name: str, settings: Sequence[tuple[str, str]]) -> None:
-        self._app_name = app_name
-        self._state = OfflineState(settings)
-        self._batches = self._cursor = 0
+    def __init__(self, sender: Sender) -> None:
+        self._sender = sender
+        self._cursor = 0
         self._open: dict[str, dict[str, alert_pb2.Alert]] = defaultdict(dict)
 
     def lesson(self, room: int, logs: Mapping[str, Log]) -> Iterator[list[Seat]]:
-        begin_ms = BEGIN_MS + room * 2 * MAX_SITTING_MS
+        self._sender.begin(f"c{room}", logs, BEGIN_MS + room * 2 * MAX_SITTING_MS)
         end_ms = max(log.metrics[-1].at_ms for log in logs.values())
         for now_ms in range(SEND_MS, end_ms + 1, SEND_MS):
             due = {name: _between(log, now_ms - SEND_MS, now_ms) for name, log in logs.items()}
-            self._publish(f"c{room}", due, begin_ms, now_ms)
+            self._sender.send(due, now_ms)
             if now_ms % GRID_MS == 0:
                 pushed = self._read_events()
                 yield [
@@ -119,40 +116,10 @@ class _School:
                     if now_ms <= log.metrics[-1].at_ms
                 ]
 
-    def _publish(
-        self,
-        classroom_id: str,
-        due: Mapping[str, Sequence[RecordedMetric]],
-        begin_ms: int,
-        now_ms: int,
-    ) -> None:
-        batches = []
-        for student_id, metrics in due.items():
-            if not metrics:
-                continue
-            self._batches += 1
-            batch = metrics_pb2.MetricBatch(
-                source_id=TIMELINE,
-                source_epoch=1,
-                sequence=self._batches,
-                sent_at_ms=begin_ms + now_ms,
-                timeline_id=TIMELINE,
-                classroom_id=classroom_id,
-                student_id=student_id,
-                app_name=self._app_name,
-            )
-            for each in metrics:
-                time_ms = begin_ms + each.at_ms
-                batch.metrics.add(
-                    metric_type=each.metric_type, value=each.value, event_time_ms=time_ms
-                )
-            batches.append(batch)
-        self._state.publish(batches)
-
     def _read_events(self) -> list[str]:
         """Follows the new events; returns the student of each push."""
         pushed = []
-        for event in self._state.alert_events(TIMELINE, self._cursor):
+        for event in self._sender.state.alert_events(self._sender.timeline_id, self._cursor):
             self._cursor, alert = event.sequence, event.alert
             self._open[alert.student_id][alert.alert_id] = alert
             if alert.state == alert_pb2.ALERT_STATE_RESOLVED:

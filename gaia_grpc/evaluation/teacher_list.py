@@ -88,7 +88,7 @@ def _row(seat: Seat) -> _Row | None:
     return _Row(
         max(each.severity for each in alerts),
         max(each.confidence for each in alerts),
-        min(each.detected_at_ms for each in alerts),
+        min(each.listed_at_ms for each in alerts),
         seat,
     )
 

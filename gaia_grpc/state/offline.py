@@ -81,6 +81,12 @@ class OfflineState:
         while (due_ms := self.machine.next_due_ms()) is not None and due_ms <= now_ms:
             self.apply(command_pb2.Command(advance_time=command_pb2.AdvanceTime()))
 
+    def run_until(self, now_ms: int) -> None:
+        """Moves log time on, and runs each timer at its own time, as a running cluster does."""
+        while (due_ms := self.machine.next_due_ms()) is not None and due_ms < now_ms:
+            self.advance(max(due_ms, self._now_ms))
+        self.advance(now_ms)
+
     def apply(self, command: command_pb2.Command) -> command_pb2.CommandResult:
         """Applies a command. Raises `InvalidArgumentError` if it is refused."""
         data = stamp(command.SerializeToString(), self._now_ms, self._now_ms)

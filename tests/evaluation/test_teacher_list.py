@@ -7,6 +7,7 @@ from gaia_grpc.classroom.recordings import RecordedMetric
 from gaia_grpc.evaluation import teacher_list
 from gaia_grpc.evaluation.logs import Log, Step
 from gaia_grpc.evaluation.recorded_classes import Seat, replay, sittings
+from gaia_grpc.evaluation.senders import ByMetrics, BySets, as_answers
 from gaia_grpc.evaluation.teacher_list import Board, score_list, score_pushes, simple_rule
 from tests.support.pages import ROOT
 
@@ -64,8 +65,28 @@ def test_logs_are_cut_into_sittings():
 
 def test_a_replay_lists_the_failing_student_and_not_the_fluent_one():
     app = {"drill": log("ooooooox" * 40, 1_500), "weak": log("oxxx" * 8, 15_000)}
-    looks = replay("math", app)
+    looks = replay(sittings(app), ByMetrics("math"))
     assert score_list(looks, Board())[1:3] == pytest.approx((1.0, 0.8), abs=0.15)
     assert score_list(looks, simple_rule).right == 1.0
-    unweighed = replay("math", app, [("alert.weigh_answers", "off")])
+    unweighed = replay(sittings(app), ByMetrics("math", [("alert.weigh_answers", "off")]))
     assert score_list(unweighed, Board()).right < 0.6
+
+
+def test_answers_to_sets_list_the_same_students_as_metrics():
+    app = {
+        "drill": log(("o" * 15 + "xxxo") * 6, 4_000),
+        "guesser": log("xxxo" * 10, 10_000),
+        "lost": log("o" + "x" * 12, 35_000),
+    }
+    by_metrics, by_sets = (replay(sittings(app), each) for each in (ByMetrics("math"), BySets()))
+    lists = [[sorted(names(Board()(seats))) for seats in each] for each in (by_metrics, by_sets)]
+    assert lists[0] == lists[1]
+    assert 0.4 < score_list(by_sets, Board()).listed < 2 / 3
+    assert score_pushes(by_sets).an_hour == score_pushes(by_metrics).an_hour > 0
+
+
+def test_sets_express_single_answers_to_500_questions():
+    kinds = [("hint", 1), ("error", 7), ("keypress", 9), *[("correct", 1)] * 600]
+    metrics = [RecordedMetric(at, "", "", *kind) for at, kind in enumerate(kinds)]
+    found = [(each.metric_type, each.value) for each in as_answers(Log(metrics, [])).metrics]
+    assert found == [("error", 1)] * 7 + [("correct", 1)] * 499

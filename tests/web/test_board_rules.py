@@ -114,24 +114,24 @@ async def test_what_a_student_is(
     assert found == state
 
 
-READ = """async ([aggregates, alerts, acted, now]) => {
+READ = """async ([aggregates, alerts, visits, acted, now]) => {
     const { readStudents } = await import("/static/board/students.js");
     const { reasons } = await import("/static/board/reasons.js");
     const records = {
-        aggregates: new Map([["ana", aggregates]]), lessons: {}, visits: {},
+        aggregates: new Map([["ana", aggregates]]), lessons: {}, visits: { ana: visits },
         alerts: new Map([["ana", alerts]]),
     };
     const own = { me: "kim", away: new Map(), going: new Map(), sending: new Map() };
     for (const [name, at] of Object.entries(acted)) own[name].set("ana", at);
     const [ana] = readStudents(["ana"], records, own, now);
-    return { state: ana.state, risk: ana.risk, reasons: reasons(ana, now) };
+    return { state: ana.state, at: ana.at, risk: ana.risk, reasons: reasons(ana, now) };
 }"""
 REQUEST = alert("HIGH", pattern="asked_for_help")
 TAKEN = {"muted_ms": 270_000, "state": "ALERT_STATE_ACKNOWLEDGED", "acknowledgedBy": "lee"}
 
 
-async def read(page, aggregates, alerts, **acted):
-    return await page.evaluate(READ, [aggregates, alerts, acted, NOW_MS])
+async def read(page, aggregates, alerts, visits=(), **acted):
+    return await page.evaluate(READ, [aggregates, alerts, list(visits), acted, NOW_MS])
 
 
 @pytest.mark.parametrize(("opened", "state"), [(REQUEST, "asked"), (alert("MEDIUM"), "look")])
@@ -142,6 +142,21 @@ async def test_an_action_hides_only_what_came_before_it(page, action, hidden_as,
     opened_ms = NOW_MS - MINUTE_MS
     assert (await read(page, [], [opened], **{action: opened_ms}))["state"] == hidden_as
     assert (await read(page, [], [opened], **{action: opened_ms - 1}))["state"] == state
+
+
+async def test_a_seat_has_the_age_of_the_listing_and_a_new_listing_is_news(page):
+    listed_ms = NOW_MS - 5_000
+    again = [alert("HIGH", listedAtMs=str(listed_ms))]
+    found = await read(page, [], again, away=listed_ms - 1)
+    assert (found["state"], found["at"]) == ("soon", listed_ms)
+    assert (await read(page, [], [alert("HIGH")]))["at"] == NOW_MS - MINUTE_MS
+
+
+@pytest.mark.parametrize(("muted_minutes", "state"), [(4, "seen"), (5, "later")])
+async def test_an_alert_that_a_visit_has_muted_is_not_postponed(page, muted_minutes, state):
+    muted = [alert("HIGH", muted_ms=muted_minutes * MINUTE_MS)]
+    visits = [{"createTime": "2027-01-15T07:59:00Z"}]
+    assert (await read(page, [measured("error", 1_000)], muted, visits))["state"] == state
 
 
 async def test_only_a_request_sends_a_second_teacher(page):

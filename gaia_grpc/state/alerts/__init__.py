@@ -8,6 +8,8 @@
     app_rates.py         how often the students of each app struggle, for the model
     episode_store.py     episodes: one student in trouble in one app, with one alert each
     notification.py      assigns teachers, pushes, mutes, escalates
+    student_limits.py    the mute and the limit of pushes that a student's alerts share
+    peak.py              an alert at its worst, which an ended alert shows
     push_budget.py       limits the pushes to each teacher
     help_requests.py     students who asked for help
     wrong_answers.py     students whose written answers were wrong several times in a row

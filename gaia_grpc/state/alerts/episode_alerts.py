@@ -21,10 +21,17 @@ from gaia.alert.v1 import alert_pb2
 from gaia_grpc.state.alerts.episode_store import Episode, EpisodeKey, Episodes, next_tick
 from gaia_grpc.state.alerts.model import AnyEstimate, ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
+from gaia_grpc.state.alerts.peak import is_worst, reason_of, show_worst
 from gaia_grpc.state.alerts.record import AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore, Change
+from gaia_grpc.state.alerts.student_limits import StudentLimits
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
-from gaia_grpc.state.base.commands import LIFE_LEVEL, MOVES_LEVEL, RECORD_RIGHTS_LEVEL
+from gaia_grpc.state.base.commands import (
+    LIFE_LEVEL,
+    LISTINGS_LEVEL,
+    MOVES_LEVEL,
+    RECORD_RIGHTS_LEVEL,
+)
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Part, records_section
 from gaia_grpc.state.detector.error_patterns import Finding
@@ -45,9 +52,11 @@ TIMER: Final = "alert"
 MEDIUM: Final = int(alert_pb2.SEVERITY_MEDIUM)
 MAY_PUSH: Final = (alert_pb2.ALERT_CHANGE_OPENED, alert_pb2.ALERT_CHANGE_SEVERITY_RAISED)
 ALL_GROUPS: Final = (*GROUPS, STRUGGLE_GROUP)
+LISTING_GROUPS: Final = (*ALL_GROUPS, ANSWERS_GROUP)
+"""All but the requests for help."""
 OF_ONE_CLASSROOM: Final = (
-    "acknowledged_by", "escalated_at_ms", "escalated_to", "interventions", "muted_until_ms",
-    "pushed", "pushed_at_ms", "teacher_id",
+    "acknowledged_by", "escalated_at_ms", "escalated_to", "interventions", "listed_at_ms",
+    "muted_until_ms", "pushed", "pushed_at_ms", "teacher_id",
 )  # fmt: skip
 """Fields that an alert loses with its classroom: they say what its teachers did."""
 
@@ -74,13 +83,16 @@ class EpisodeAlerts:
         notifier: AlertNotifier,
         timers: TimelineTimers,
         model: ModelSeverities,
+        episodes: Episodes,
+        limits: StudentLimits,
     ) -> None:
         self._context = context
         self._store = store
         self._notifier = notifier
         self._timers = timers
         self._model = model
-        self.episodes = Episodes()
+        self._limits = limits
+        self.episodes = episodes
         timers.register(TIMER, self._due)
         self.parts: Sequence[Part] = (
             records_section("episode", self.episodes.frozen, self._load_episode),
@@ -123,6 +135,10 @@ class EpisodeAlerts:
         ceiling = self._model.ceiling(timeline_id, (student_id, app_name))
         return min(episode.severity + episode.mixed, ceiling)
 
+    @property
+    def _weighed_groups(self) -> Sequence[str]:
+        return LISTING_GROUPS if self._context.feature_level >= LISTINGS_LEVEL else ALL_GROUPS
+
     def _is_held_by_model(self, episode: Episode) -> bool:
         """Whether the model keeps a pattern's alert open."""
         timeline_id, student_id, app_name, _ = episode.key
@@ -151,6 +167,7 @@ class EpisodeAlerts:
         if self._context.feature_level >= LIFE_LEVEL:
             self._notifier.assign_teacher(alert)
         record = self._store.new(alert)
+        alert.muted_until_ms = self._limits.muted_until_ms(alert)
         episode.number = record.number
         self.episodes.add(episode)
         self._schedule_next(episode)
@@ -187,6 +204,12 @@ class EpisodeAlerts:
             alert.pushed = alert.pushed or is_pushed(alert.severity, alert.confidence)
             self._store.emit(record, alert, change)
             return
+        if self._context.feature_level >= LISTINGS_LEVEL:
+            if record.severity < MEDIUM <= alert.severity:
+                alert.listed_at_ms = self._listed_since_ms(alert)
+            if is_worst(episode, alert):
+                self.episodes.frozen.changing(episode.number)
+                episode.peak_reason = reason_of(alert)
         if alert.severity > episode.peak:
             self.episodes.frozen.changing(episode.number)
             episode.peak = alert.severity
@@ -198,24 +221,30 @@ class EpisodeAlerts:
         notify = change in MAY_PUSH and self._takes_push(episode, alert)
         self._notifier.emit(record, alert, change, notify=notify)
 
+    def _listed_since_ms(self, alert: alert_pb2.Alert) -> int:
+        """Returns the time from which an alert's student has been listed without a break."""
+        listed = [other for _, other in self._limits.others(alert) if other.severity >= MEDIUM]
+        now_ms = self._store.clock_ms(alert.timeline_id)
+        return min([now_ms, *[each.listed_at_ms or each.detected_at_ms for each in listed]])
+
     def _takes_push(self, episode: Episode, alert: alert_pb2.Alert) -> bool:
         """Returns whether a new or more severe alert is pushed, and remembers it if so."""
         timeline_id, student_id, app_name, group = episode.key
         confidence = beside_usual(alert.confidence, alert.base_rate)
         is_due = is_pushed(alert.severity, confidence)
-        if group in ALL_GROUPS and self._model.weighs(timeline_id, app_name):
+        if group in self._weighed_groups and self._model.weighs(timeline_id, app_name):
             # In some apps, most students recover from a run of errors by themselves.
             if confidence < MIN_PUSH_CONFIDENCE and self._model.is_calibrated(
                 timeline_id, app_name
             ):
                 return False
-            return is_due and self._model.take_push(episode.key, alert.severity, PUSH_GAP_MS)
+            return is_due and self._limits.take_push(episode.key, alert.severity, PUSH_GAP_MS)
         if self._model.severity(timeline_id, (student_id, app_name)) >= MEDIUM:
             return True
         return is_due and (
             confidence >= MEDIUM_PUSH_CONFIDENCE
             or group == HELP_GROUP
-            or self._model.take_push(episode.key, alert.severity)
+            or self._limits.take_push(episode.key, alert.severity)
         )
 
     def push_if_due(self, episode: Episode) -> None:
@@ -239,6 +268,9 @@ class EpisodeAlerts:
         alert.resolved_at_ms = at_ms
         alert.resolved_by = teacher_id
         alert.resolution_note = note
+        if self._context.feature_level >= LISTINGS_LEVEL:
+            show_worst(episode, alert)
+            episode.peak_reason = b""
         peak = self._peak_above(episode, alert)
         self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_RESOLVED, peak=peak)
 
@@ -272,15 +304,16 @@ class EpisodeAlerts:
         self.forget(episode)
 
     def detected_ms(self, episode: Episode) -> int:
-        """Returns the time of the metric that opened an episode which has not ended."""
-        return self._store.records[episode.number].message().detected_at_ms
+        """Returns when an open episode's alert was detected, or last listed its student."""
+        alert = self._store.records[episode.number].message()
+        return max(alert.detected_at_ms, alert.listed_at_ms)
 
     def change_classroom(self, timeline_id: str, key: Key, classroom_id: str) -> None:
         """Moves the open alerts of a student in an app to the classroom that the app names now."""
         if self._context.feature_level < MOVES_LEVEL:
             return
         follows = not self._context.secure or self._context.feature_level < RECORD_RIGHTS_LEVEL
-        self._model.forget_push(timeline_id, key)
+        self._limits.forget(timeline_id, key)
         if not follows:
             self._model.forget_severity(timeline_id, key)
         groups = (*ALL_GROUPS, HELP_GROUP, ANSWERS_GROUP)
@@ -297,6 +330,8 @@ class EpisodeAlerts:
                 self.forget(episode)
                 continue
             moved = replace(episode)
+            if self._context.feature_level >= LISTINGS_LEVEL:
+                moved.peak, moved.peak_reason = 0, b""
             alert = self._store.records[episode.number].message()
             note = f"the student is in {classroom_id} now"
             self._close(episode, self._store.clock_ms(timeline_id), note=note)
@@ -310,7 +345,8 @@ class EpisodeAlerts:
         episode = self.episodes.by_number(record.number)
         timeline_id, student_id, app_name, group = episode.key
         self.end(episode, self._store.clock_ms(timeline_id), teacher_id, note)
-        if self._model.rule.is_on and group in ALL_GROUPS:
+        self._notifier.end_mute(record.message())
+        if self._model.rule.is_on and group in self._weighed_groups:
             episode.dismissed = True
             self._model.drop_floor(timeline_id, (student_id, app_name))
 

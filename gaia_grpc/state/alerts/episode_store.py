@@ -44,6 +44,8 @@ class Episode:
     """The highest severity that its alert had; 0 if it ended before this was stored."""
     dismissed: bool = False
     """Whether a teacher closed it, and no new trouble has come since (listing.py)."""
+    peak_reason: bytes = b""
+    """Why its open alert had the highest severity (peak.py)."""
 
     @property
     def is_open(self) -> bool:
@@ -148,6 +150,7 @@ class Episodes:
             mixed=stored.mixed,
             peak=stored.peak,
             dismissed=stored.dismissed,
+            peak_reason=stored.peak_reason,
         )
         if episode.key in self._by_key or episode.number in self._by_number:
             raise ValueError(f"the episode {episode.number} is there twice")
@@ -172,4 +175,5 @@ def encode_episode(number: int, episode: Episode) -> bytes:
         mixed=episode.mixed,
         peak=episode.peak,
         dismissed=episode.dismissed,
+        peak_reason=episode.peak_reason,
     ).SerializeToString(deterministic=True)

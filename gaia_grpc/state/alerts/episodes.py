@@ -64,12 +64,13 @@ class AlertEpisodes:
         store: AlertStore,
         model: ModelSeverities,
         alerts: EpisodeAlerts,
+        listing: Listing,
     ) -> None:
         self._context = context
         self._store = store
         self._model = model
         self._alerts = alerts
-        self._listing = Listing(model, alerts)
+        self._listing = listing
         model.follower = self._apply_model
         self.read_settings()
 

@@ -4,7 +4,7 @@ The window before is read at once, the one after when it is over, on the timelin
 the length that `metrics.window` had. They show how the student did before and after, which need not
 be an effect of the action.
 
-An intervention that names an alert also acknowledges it, so the alert is muted for
+An intervention that names an alert also acknowledges it, so its student is muted for
 `alert.acknowledged_mute`. At most `alert.max_interventions` are kept; the oldest are dropped.
 
 In a secure cluster an intervention belongs to one classroom, and holds only figures that were
@@ -148,9 +148,7 @@ class Interventions:
 
     def _acknowledge(self, record: AlertRecord, alert: alert_pb2.Alert, teacher_id: str) -> None:
         alert.interventions += 1
-        if record.is_open:
-            self._notifier.mark_acknowledged(alert, teacher_id)
-        self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_INTERVENTION)
+        self._notifier.note_action(record, alert, teacher_id, alert_pb2.ALERT_CHANGE_INTERVENTION)
 
     def _measure_before(self, found: alert_pb2.Intervention) -> None:
         timeline = self._timelines.get(found.timeline_id)

@@ -14,12 +14,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from gaia_grpc.state.alerts.episode_alerts import ALL_GROUPS, EpisodeAlerts
+from gaia_grpc.state.alerts.episode_alerts import LISTING_GROUPS, EpisodeAlerts
 from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.detector.error_patterns import ERRORS_GROUP, Finding
 from gaia_grpc.state.detector.failing import NewTrouble, Verdict
-from gaia_grpc.state.detector.patterns import GROUPS, MIXED_STRUGGLE
+from gaia_grpc.state.detector.patterns import ANSWERS_GROUP, GROUPS, MIXED_STRUGGLE
 from gaia_grpc.state.detector.severity import LOW, MEDIUM
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline
@@ -72,7 +72,7 @@ class Listing:
         return not has_floor and verdict.outweighs(group)
 
     def _dismissed(self, timeline_id: str, key: Key) -> list[Episode]:
-        found = [self._alerts.episodes.get((timeline_id, *key, group)) for group in ALL_GROUPS]
+        found = [self._alerts.episodes.get((timeline_id, *key, each)) for each in LISTING_GROUPS]
         return [each for each in found if each is not None and each.dismissed]
 
     def is_failing(self, timeline_id: str, key: Key) -> bool:
@@ -87,6 +87,16 @@ class Listing:
         return bool(self._dismissed(timeline_id, key)) or self._model.rule.judge(
             window, timeline.clock_ms
         ).outweighs(MIXED_STRUGGLE)
+
+    def is_dismissed(self, timeline_id: str, key: Key, time_ms: int) -> bool:
+        """Returns whether a teacher has closed an alert since the answer of this time."""
+        return any(each.closed_ms >= time_ms for each in self._dismissed(timeline_id, key))
+
+    def outweighs_run(self, window: StudentWindow, now_ms: int) -> bool:
+        """Returns whether right answers outweigh a quick run of wrong written ones."""
+        return self._model.weighs(window.timeline_id, window.key[1]) and self._model.rule.judge(
+            window, now_ms
+        ).outweighs(ANSWERS_GROUP)
 
     def outweighed(
         self, timeline_id: str, key: Key, window: StudentWindow, now_ms: int

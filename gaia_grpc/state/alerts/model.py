@@ -22,9 +22,9 @@ from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import metrics_record_pb2
 
 from gaia_grpc.state.alerts.app_rates import AppRates
-from gaia_grpc.state.alerts.episode_store import TICK_MS, EpisodeKey, next_tick
+from gaia_grpc.state.alerts.episode_store import TICK_MS, next_tick
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
-from gaia_grpc.state.base.commands import APP_LEVEL, LIFE_LEVEL, OWN_USUAL_LEVEL
+from gaia_grpc.state.base.commands import LIFE_LEVEL, LISTINGS_LEVEL, OWN_USUAL_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.detector import prior_model
@@ -48,7 +48,6 @@ from gaia_grpc.state.detector.severity import (
 from gaia_grpc.state.detector.struggle_model import Detector, Estimate
 from gaia_grpc.state.detector.text import describe
 from gaia_grpc.state.models import any_1
-from gaia_grpc.state.windows.level import Level
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import LIVE, Key, Timeline, Timelines
 
@@ -106,7 +105,6 @@ class ModelSeverities:
         self._app_model = AppModel(settings)
         self._ladder = read_ladder(settings)
         self.rule = FailingRule(settings)
-        self._push_again_ms = settings.milliseconds("alert.push_again_after")
 
     # --- estimates
 
@@ -203,38 +201,6 @@ class ModelSeverities:
             self._frozen.changing(place)
             self._severities[place] = known._replace(floor=NO_FLOOR)
 
-    def take_push(self, episode_key: EpisodeKey, severity: int, gap_ms: int = 0) -> bool:
-        """Returns whether a pattern may push now, and remembers it (from feature level 12 on).
-
-        A burst of errors is normal in a fast app. So the next push needs more: an hour, a higher
-        severity, or the model's agreement. A higher severity needs `gap_ms` since the last push.
-        """
-        timeline_id, student_id, app_name, _ = episode_key
-        timeline = self._timelines.get(timeline_id)
-        window = timeline.windows.get((student_id, app_name)) if timeline is not None else None
-        if timeline is None or window is None or self._context.feature_level < APP_LEVEL:
-            return True
-        # A timer may push too, and then no batch has announced a change of the window.
-        self._timelines.changing(window)
-        level = window.level
-        if level is None:
-            level = window.level = Level()
-        if level.pushed:
-            pushed_ms, pushed_severity = level.pushed
-            since_ms = timeline.clock_ms - pushed_ms
-            is_higher = severity > pushed_severity and (not gap_ms or since_ms >= gap_ms)
-            if since_ms < self._push_again_ms and not is_higher:
-                return False
-        level.pushed = (timeline.clock_ms, severity)
-        return True
-
-    def forget_push(self, timeline_id: str, key: Key) -> None:
-        """Lets patterns push at once, because the student has other teachers now."""
-        timeline = self._timelines.get(timeline_id)
-        window = timeline.windows.get(key) if timeline is not None else None
-        if window is not None and window.level is not None:
-            window.level.pushed = ()
-
     def note(self, timeline_id: str, app_name: str, touched: Touched) -> bool:
         """Remembers what an app sends; returns whether metrics of these types are news."""
         return not self._is_by_app(app_name) or self._rates.note(timeline_id, app_name, touched)
@@ -288,6 +254,9 @@ class ModelSeverities:
             severity = self.rule.judge(window, now_ms).severity if self.rule.is_on else IDLE
             self._keep(place, state, floor.after(severity, now_ms), now_ms)
             if state.idle and not self.weighs(timeline_id, app_name):
+                if self._context.feature_level >= LISTINGS_LEVEL:
+                    # The floor may have counted until a setting was changed.
+                    self.follower(timeline, (student_id, app_name), window, None, True)
                 return
         found = self._evaluate(window, app_name, now_ms)
         self._step(timeline, (student_id, app_name), window, found, now_ms, is_tick=True)

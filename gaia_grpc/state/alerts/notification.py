@@ -6,9 +6,10 @@ acted) or the teacher's budget for the minute is used up. Then the alert waits, 
 (PUSHED) as soon as possible if it is still open. An escalation is a push to the second teacher and
 uses that budget.
 
-An alert that is still OPEN becomes ESCALATED `alert.acknowledge_timeout` after its first push, or
-after the end of a mute. It then goes to one more teacher by the same rule, if the roster has
-another one. With `alert.weigh_answers`, an alert that has fallen to LOW notifies nobody.
+An alert that is still OPEN becomes ESCALATED `alert.acknowledge_timeout` after the latest of its
+first push, its student's last listing and the end of a mute. It then goes to one more teacher by
+the same rule, if the roster has another one. With `alert.weigh_answers`, an alert that has fallen
+to LOW notifies nobody. A teacher who mutes one alert mutes the student (student_limits.py).
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia_grpc.state.alerts.push_budget import Owner, PushBudgets, Rank
 from gaia_grpc.state.alerts.record import MUTED, NO_PLACE, NO_PUSH, AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore, Change
+from gaia_grpc.state.alerts.student_limits import StudentLimits
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Part
@@ -29,6 +31,8 @@ from gaia_grpc.state.schools.classrooms import ClassroomTable
 
 ALERT_TIMER: Final = "alert_care"
 PUSH_TIMER: Final = "alert_push"
+SAME_MUTE_MS: Final = 1_000
+"""A board acts on a student's alerts one by one, which must not mute each of them anew."""
 
 
 class AlertNotifier:
@@ -40,11 +44,13 @@ class AlertNotifier:
         store: AlertStore,
         classrooms: ClassroomTable,
         timers: TimelineTimers,
+        limits: StudentLimits,
     ) -> None:
         self._context = context
         self._store = store
         self._classrooms = classrooms
         self._timers = timers
+        self._limits = limits
         self._budgets = PushBudgets(1)
         self._assigned: dict[int, tuple[str, tuple[str, ...]]] = {}
         """For each open alert: its timeline and the teachers that it counts for."""
@@ -110,16 +116,20 @@ class AlertNotifier:
         clock_ms = self._store.clock_ms(alert.timeline_id)
         again = alert.acknowledged_by == teacher_id and clock_ms < alert.muted_until_ms
         if not again or alert.state != alert_pb2.ALERT_STATE_ACKNOWLEDGED:
-            self.mark_acknowledged(alert, teacher_id)
-            self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_ACKNOWLEDGED)
+            self.note_action(record, alert, teacher_id, alert_pb2.ALERT_CHANGE_ACKNOWLEDGED)
         return alert
 
-    def mark_acknowledged(self, alert: alert_pb2.Alert, teacher_id: str) -> None:
-        """Marks an alert as acknowledged and muted; the caller stores it."""
-        clock_ms = self._store.clock_ms(alert.timeline_id)
-        alert.state = alert_pb2.ALERT_STATE_ACKNOWLEDGED
-        alert.acknowledged_by = teacher_id
-        alert.muted_until_ms = clock_ms + self._mute_ms
+    def note_action(
+        self, record: AlertRecord, alert: alert_pb2.Alert, teacher_id: str, change: Change
+    ) -> None:
+        """Stores a change that acknowledges an alert unless it has ended, and mutes its student."""
+        until_ms = self._store.clock_ms(alert.timeline_id) + self._mute_ms
+        if record.is_open:
+            alert.state = alert_pb2.ALERT_STATE_ACKNOWLEDGED
+            alert.acknowledged_by = teacher_id
+            alert.muted_until_ms = until_ms
+        self._store.emit(record, alert, change)
+        self._mute_student(alert, until_ms)
 
     def snooze(self, record: AlertRecord, length_ms: int) -> alert_pb2.Alert:
         """Mutes an alert for a time. If it is still open then, it is pushed again."""
@@ -132,7 +142,20 @@ class AlertNotifier:
             alert_pb2.ALERT_CHANGE_SNOOZED,
             push_wait=MUTED if wanted else NO_PUSH,
         )
+        self._mute_student(alert, alert.muted_until_ms)
         return alert
+
+    def _mute_student(self, alert: alert_pb2.Alert, until_ms: int) -> None:
+        self._limits.keep_mute(alert, until_ms)
+        for record, other in self._limits.others(alert):
+            if abs(other.muted_until_ms - until_ms) > SAME_MUTE_MS:
+                other.muted_until_ms = until_ms
+                push_wait = NO_PUSH if record.push_wait == NO_PUSH else MUTED
+                self._store.emit(record, other, alert_pb2.ALERT_CHANGE_SNOOZED, push_wait=push_wait)
+
+    def end_mute(self, alert: alert_pb2.Alert) -> None:
+        """Ends a student's mute after one of her alerts was closed. Her open alerts keep it."""
+        self._limits.keep_mute(alert, 0)
 
     def end_timeline(self, timeline_id: str) -> None:
         """Drops the budgets of a timeline; its alerts are closed already."""
@@ -178,7 +201,16 @@ class AlertNotifier:
             alert.escalated_at_ms = escalate_ms
             self.emit(record, alert, alert_pb2.ALERT_CHANGE_ESCALATED, notify=True)
         elif record.push_wait == MUTED and alert.muted_until_ms <= now_ms:
-            self.push(record, alert)
+            self._push_after_mute(record, alert)
+
+    def _push_after_mute(self, record: AlertRecord, alert: alert_pb2.Alert) -> None:
+        """Pushes the most severe of a student's alerts that have waited for the end of her mute."""
+        waiting = [each for each in self._limits.others(alert) if each[0].push_wait == MUTED]
+        waiting.append((record, alert))
+        waiting.sort(key=lambda each: (-each[0].severity, each[0].number))
+        for other_record, other in waiting[1:]:
+            self._store.hold_push(other_record, other, NO_PUSH)
+        self.push(*waiting[0])
 
     def _escalate_ms(self, alert: alert_pb2.Alert) -> int | None:
         if (
@@ -188,7 +220,7 @@ class AlertNotifier:
             or self._is_unlisted(alert)
         ):
             return None
-        return max(alert.pushed_at_ms, alert.muted_until_ms) + self._timeout_ms
+        return max(alert.pushed_at_ms, alert.listed_at_ms, alert.muted_until_ms) + self._timeout_ms
 
     def _update(self, record: AlertRecord, alert: alert_pb2.Alert | None) -> None:
         """Updates teachers' counts, timers and waiting pushes after a change."""

@@ -36,8 +36,8 @@ SEVERITY_WORDS: Final[Mapping[int, str]] = {
 Change: TypeAlias = alert_pb2.AlertChange.ValueType
 Listener: TypeAlias = Callable[[AlertRecord, alert_pb2.Alert | None], None]
 """Called with a record and its alert after a change; None if the record was removed."""
-Recorder: TypeAlias = Callable[[int, alert_pb2.Alert, bool], None]
-"""Called with the number of a live alert of a student, the changed alert, and whether it is new."""
+Recorder: TypeAlias = Callable[[int, alert_pb2.Alert, Change], None]
+"""Called with the number of a live alert of a student, the changed alert, and the change."""
 
 
 class AlertStore:
@@ -59,7 +59,7 @@ class AlertStore:
         self.log = AlertLog()
         self.last_number = 0
         self.listener: Listener = _ignore
-        self.recorder: Recorder = lambda number, alert, is_new: None
+        self.recorder: Recorder = lambda number, alert, change: None
         self._retained = 0
         self._frozen = Frozen(self.records, lambda _, record: encode_alert(record, self.log))
         self.read_settings()
@@ -156,7 +156,7 @@ class AlertStore:
         record.body = self._append(record.number, alert, change, pushed, peak)
         self.listener(record, alert)
         if alert.student_id and not alert.timeline_id:
-            self.recorder(record.number, alert, change == alert_pb2.ALERT_CHANGE_OPENED)
+            self.recorder(record.number, alert, change)
 
     def hold_push(self, record: AlertRecord, alert: alert_pb2.Alert, push_wait: int) -> None:
         """Changes only the reason why its push waits, which no reader sees."""

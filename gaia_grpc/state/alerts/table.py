@@ -15,16 +15,18 @@ from gaia.command.v1 import command_pb2, metrics_record_pb2
 
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.alerts.episode_alerts import EpisodeAlerts
-from gaia_grpc.state.alerts.episode_store import Episode
+from gaia_grpc.state.alerts.episode_store import Episode, Episodes
 from gaia_grpc.state.alerts.episodes import AlertEpisodes
 from gaia_grpc.state.alerts.help_requests import HelpRequests
 from gaia_grpc.state.alerts.interventions import Interventions, VisitRecorder
+from gaia_grpc.state.alerts.listing import Listing
 from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.alerts.notification import AlertNotifier
 from gaia_grpc.state.alerts.operational import OperationalAlerts
 from gaia_grpc.state.alerts.queries import AlertQueries
 from gaia_grpc.state.alerts.retention import AlertRetention
 from gaia_grpc.state.alerts.store import AlertStore, Recorder
+from gaia_grpc.state.alerts.student_limits import StudentLimits
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
 from gaia_grpc.state.alerts.wrong_answers import WrongAnswers
 from gaia_grpc.state.base.context import PEER_LOST, CommandHandler, Context, QueryHandler
@@ -53,16 +55,23 @@ class AlertsTable:
         self._timelines = timelines
         self._timers = TimelineTimers(context)
         self._store = AlertStore(context, timelines, self._timers, classrooms.teachers_of)
-        self._notifier = AlertNotifier(context, self._store, classrooms, self._timers)
+        episodes = Episodes()
+        limits = StudentLimits(context, timelines, self._store, episodes)
+        self._notifier = AlertNotifier(context, self._store, classrooms, self._timers, limits)
         self._model = ModelSeverities(context, timelines, self._timers, rates)
         self._episode_alerts = EpisodeAlerts(
-            context, self._store, self._notifier, self._timers, self._model
+            context, self._store, self._notifier, self._timers, self._model, episodes, limits
         )
-        self._episodes = AlertEpisodes(context, self._store, self._model, self._episode_alerts)
+        listing = Listing(self._model, self._episode_alerts)
+        self._episodes = AlertEpisodes(
+            context, self._store, self._model, self._episode_alerts, listing
+        )
         self._help = HelpRequests(
             context, self._store, self._notifier, self._model, self._episode_alerts
         )
-        self.wrong_answers = WrongAnswers(context, timelines, self._model, self._episode_alerts)
+        self.wrong_answers = WrongAnswers(
+            context, timelines, self._model, self._episode_alerts, listing
+        )
         self._interventions = Interventions(
             context, timelines, self._store, self._notifier, self._timers, self._model, self._help
         )

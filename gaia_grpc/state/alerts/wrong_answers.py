@@ -3,6 +3,9 @@
 Written answers come minutes apart, so the patterns of errors, which look at a minute, miss them.
 answers/ finds the run. Its alert ends with a right answer, with a correction, or when the run is
 too old. A quiet time follows only if a teacher closed it or its time ran out.
+
+From level 30 on, choices and numbers make no run, and a run that is quick enough for a pattern is
+weighed like one (listing.py).
 """
 
 from __future__ import annotations
@@ -12,7 +15,9 @@ from typing import NamedTuple
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.alerts.episode_alerts import EpisodeAlerts
+from gaia_grpc.state.alerts.listing import Listing
 from gaia_grpc.state.alerts.model import ModelSeverities
+from gaia_grpc.state.base.commands import LISTINGS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.error_patterns import Finding
 from gaia_grpc.state.detector.patterns import ANSWERS_GROUP, WRONG_ANSWERS
@@ -25,8 +30,9 @@ class Run(NamedTuple):
     """Wrong answers in a row."""
 
     length: int
+    first_ms: int
     last_ms: int
-    """Time of the last hand-in."""
+    """Times of the first and the last hand-in."""
     hold_until_ms: int
 
 
@@ -34,12 +40,18 @@ class WrongAnswers:
     """Opens, prolongs and ends these alerts."""
 
     def __init__(
-        self, context: Context, timelines: Timelines, model: ModelSeverities, alerts: EpisodeAlerts
+        self,
+        context: Context,
+        timelines: Timelines,
+        model: ModelSeverities,
+        alerts: EpisodeAlerts,
+        listing: Listing,
     ) -> None:
         self._context = context
         self._timelines = timelines
         self._model = model
         self._alerts = alerts
+        self._listing = listing
 
     def follow(self, classroom_id: str, key: Key, run: Run | None, withdrawn_ms: int) -> None:
         """Makes the alert of a student in an app fit the run that the marks show now.
@@ -51,7 +63,7 @@ class WrongAnswers:
             return  # the student has other teachers now
         episode = self._alerts.episodes.get((LIVE, *key, ANSWERS_GROUP))
         if episode is None:
-            if run is not None and window is not None:
+            if run is not None and window is not None and self._lists(window, run):
                 self._open(key, window, run)
         elif (
             episode.is_open
@@ -64,6 +76,15 @@ class WrongAnswers:
             self._alerts.forget(episode)
         elif episode.is_open and run is not None:
             self._alerts.hold(episode, run.hold_until_ms)
+
+    def _lists(self, window: StudentWindow, run: Run) -> bool:
+        context = self._context
+        if context.feature_level < LISTINGS_LEVEL:
+            return True
+        if self._listing.is_dismissed(LIVE, window.key, run.first_ms):
+            return False
+        is_quick = run.last_ms - run.first_ms < context.settings.milliseconds("alert.errors_window")
+        return not (is_quick and self._listing.outweighs_run(window, context.now_ms))
 
     def _open(self, key: Key, window: StudentWindow, run: Run) -> None:
         alert = alert_pb2.Alert(

@@ -302,6 +302,15 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
         " after this long, or for a higher severity. Where answers are not weighed, a confidence"
         " of 0.30 also suffices.",
     },
+    30: {
+        "alert.acknowledge_timeout": "An alert that nobody acknowledged so long after its push, or"
+        " after it listed its student again, goes to a second teacher; 0ms is never.",
+        "alert.acknowledged_mute": "How long an acknowledgement or an intervention mutes a"
+        " student's alerts.",
+        "alert.push_again_after": "After a push, the same student is pushed again only after this"
+        " long, or for a higher severity. Where answers are not weighed, a confidence of 0.30 also"
+        " suffices.",
+    },
 }
 """Descriptions that a feature level changed. They are part of results, so the rows keep theirs."""
 

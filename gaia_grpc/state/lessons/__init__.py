@@ -1,6 +1,7 @@
 """Records of lessons: what each student did, kept for a school year.
 
     table.py      EndLesson; the entry for metrics, alerts and visits
+    listings.py   writes the changes of an alert into its student's row
     queries.py    pages of lessons, as far as the caller may see them
     store.py      the lessons of all classrooms: retention, limit, deletion, snapshots
     book.py       the lessons of one classroom, and to which of them a time belongs

@@ -9,7 +9,7 @@ from __future__ import annotations
 import heapq
 from collections.abc import Iterator
 from functools import cache
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 from typing import Final, NamedTuple
 
 from gaia.alert.v1 import alert_pb2
@@ -147,6 +147,7 @@ def _unanswered(row: Row) -> list[RowAlert]:
         for alert in _serious(row)
         if not alert.visit_ms
         and not alert.closed_by_teacher
+        and not alert.muted
         and not any(
             alert.start_ms <= at_ms <= alert.end_ms + ON_THE_WAY_MS for at_ms, _ in row.visits
         )
@@ -186,7 +187,7 @@ def _add_student(lesson: lesson_pb2.Lesson, student_id: str, row: Row, is_over: 
     if not row.alerts:
         return
     serious, unanswered = _serious(row), _unanswered(row)
-    for alert in row.alerts:
+    for alert in sorted(row.alerts, key=attrgetter("start_ms")):
         student.alerts.add(
             start_ms=alert.start_ms,
             end_ms=alert.end_ms,

@@ -15,7 +15,7 @@ MAX_VISITS: Final = 50
 
 @dataclass(slots=True)
 class RowAlert:
-    """One alert; a time of 0 means that it has not happened."""
+    """One alert, or one of its listings; a time of 0 means that it has not happened."""
 
     number: int
     start_ms: int
@@ -25,6 +25,8 @@ class RowAlert:
     end_ms: int = 0
     visit_ms: int = 0
     closed_by_teacher: bool = False
+    muted: bool = False
+    """Whether it began and ended within the mute after a visit, so that no board showed it."""
 
 
 @dataclass(slots=True)
@@ -63,7 +65,8 @@ class Row:
         for alert in self.alerts:
             varints.append(packed, alert.number)
             varints.append_signed(packed, alert.start_ms - first_ms)
-            varints.append(packed, alert.severity << 2 | alert.asked << 1 | alert.closed_by_teacher)
+            flags = alert.severity << 2 | alert.asked << 1 | alert.closed_by_teacher
+            varints.append(packed, alert.muted << 5 | flags)
             for time_ms in (alert.end_ms, alert.visit_ms):
                 varints.append(packed, time_ms and time_ms - alert.start_ms + 1)
         for time_ms, kind in self.visits:
@@ -83,9 +86,9 @@ class Row:
         for _ in range(take()):
             number, start_ms, flags = take(), first_ms + reader.take_signed(), take()
             end_ms, visit_ms = [after and start_ms + after - 1 for after in (take(), take())]
-            asked, closed = bool(flags & 2), bool(flags & 1)
+            muted, asked, closed = bool(flags & 32), bool(flags & 2), bool(flags & 1)
             row.alerts.append(
-                RowAlert(number, start_ms, flags >> 2, asked, end_ms, visit_ms, closed)
+                RowAlert(number, start_ms, flags >> 2 & 7, asked, end_ms, visit_ms, closed, muted)
             )
         while not reader.at_end:
             row.visits.append((first_ms + reader.take_signed(), take()))

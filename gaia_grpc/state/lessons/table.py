@@ -12,11 +12,10 @@ from gaia.command.v1 import command_pb2
 from gaia.lesson.v1 import lesson_pb2
 
 from gaia_grpc.common.question_limits import OWN_APP
-from gaia_grpc.state.alerts.episode_alerts import is_void
 from gaia_grpc.state.alerts.interventions import KINDS
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import refusal, topics
-from gaia_grpc.state.base.commands import HOME_LEVEL, RECORDS_LEVEL
+from gaia_grpc.state.base.commands import HOME_LEVEL, LISTINGS_LEVEL, RECORDS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.answers import HINT_TYPES
@@ -30,6 +29,12 @@ from gaia_grpc.state.detector.channels import (
 from gaia_grpc.state.detector.patterns import ASKED_FOR_HELP, Touched
 from gaia_grpc.state.lessons.book import Book
 from gaia_grpc.state.lessons.lesson import Lesson
+from gaia_grpc.state.lessons.listings import (
+    follow_listing,
+    follow_whole_alert,
+    last_entry,
+    lists_again,
+)
 from gaia_grpc.state.lessons.lone_work import most_together, students_needed
 from gaia_grpc.state.lessons.queries import LessonQueries
 from gaia_grpc.state.lessons.row import MAX_ALERTS, MAX_VISITS, MINUTE_MS, Row, RowAlert
@@ -282,33 +287,29 @@ class LessonTable:
 
     # --- alerts and visits
 
-    def _note_alert(self, number: int, alert: alert_pb2.Alert, is_new: bool) -> None:
-        """Follows a live alert of a student in the lesson in which it was raised."""
-        start_ms = alert.create_time.ToMilliseconds()
+    def _note_alert(self, number: int, alert: alert_pb2.Alert, change: int) -> None:
+        """Follows a live alert of a student in the lesson in which it was raised or listed her."""
+        context, start_ms = self._context, _news_ms(alert)
         book = self.store.books.get(alert.classroom_id)
         lesson = book.last_begun(start_ms) if book else None
         row = self.store.row(book, lesson, alert.student_id) if book and lesson else None
         if book is None or lesson is None or row is None:
             return
+        by_listing = context.feature_level >= LISTINGS_LEVEL
+        is_new = change == alert_pb2.ALERT_CHANGE_OPENED or (
+            by_listing and lists_again(row, number, alert, change)
+        )
         if is_new and start_ms - lesson.last_ms < max(self._silence_ms, ALERT_DELAY_MS):
             if len(row.alerts) == MAX_ALERTS:
                 lesson.incomplete = True
                 return
             row.alerts.append(RowAlert(number, start_ms, 0, alert.pattern == ASKED_FOR_HELP))
-        if is_void(alert):
-            row.alerts = [each for each in row.alerts if each.number != number or each.visit_ms]
-        for known in row.alerts:
-            if known.number == number:
-                is_listed_now = 0 < known.severity < alert_pb2.SEVERITY_MEDIUM <= alert.severity
-                if is_listed_now and self._context.settings.is_on("alert.weigh_answers"):
-                    # A fluent student may have had a low alert for the whole lesson.
-                    known.start_ms, known.visit_ms = self._context.now_ms, 0
-                known.severity = max(known.severity, alert.severity)
-                if alert.interventions and not known.visit_ms:
-                    known.visit_ms = self._context.now_ms
-                if alert.state == alert_pb2.ALERT_STATE_RESOLVED:
-                    known.end_ms = max(alert.resolved_at_ms, start_ms, known.start_ms)
-                    known.closed_by_teacher = bool(alert.resolved_by)
+        if not by_listing:
+            weighs = context.settings.is_on("alert.weigh_answers")
+            follow_whole_alert(row, number, alert, context.now_ms, weighs_answers=weighs)
+        elif (known := last_entry(row, number)) is not None:
+            mute_ms = context.settings.milliseconds("alert.acknowledged_mute")
+            follow_listing(row, known, alert, change, context.now_ms, mute_ms)
 
     def _note_visit(self, visit: alert_pb2.Intervention, later: Collection[int]) -> None:
         """Counts a live intervention for the lesson of its alert, or for the running one."""
@@ -320,7 +321,7 @@ class LessonTable:
                 continue
             if visit.alert_id:
                 alert = self._alerts.existing(visit.alert_id)
-                lesson = book.last_begun(alert.create_time.ToMilliseconds())
+                lesson = book.last_begun(_news_ms(alert))
                 row = self.store.row(book, lesson, student_id) if lesson else None
             else:
                 lesson = book.lesson_of(now_ms, self._silence_ms)
@@ -373,6 +374,11 @@ class LessonTable:
         """Follows the deletion of classrooms, each with its school. Their lessons stay."""
         self.usual.forget(lambda place: place[2] in schools)
         self.store.retire(schools)
+
+
+def _news_ms(alert: alert_pb2.Alert) -> int:
+    """Returns when an alert was raised, or listed its student if that was later."""
+    return max(alert.create_time.ToMilliseconds(), alert.listed_at_ms)
 
 
 def _add_run(row: Row, metrics: Sequence[tuple[int, str, int]]) -> None:

@@ -79,7 +79,9 @@ LOG_TIMES: Final[Mapping[str, str]] = {
 }
 """By message, the fields in log time."""
 TIMELINE_TIMES: Final[Mapping[str, str]] = {
-    "Alert": "detected_at_ms muted_until_ms resolved_at_ms escalated_at_ms pushed_at_ms",
+    "Alert": (
+        "detected_at_ms muted_until_ms resolved_at_ms escalated_at_ms pushed_at_ms listed_at_ms"
+    ),
     "EpisodeRecord": "opened_ms hold_until_ms closed_ms due_ms",
     "HistoryRecord": "since_ms",
     "HistoryTimelineRecord": "from_ms floor_ms",
@@ -87,7 +89,7 @@ TIMELINE_TIMES: Final[Mapping[str, str]] = {
     "PushBudgetRecord": "push_ms",
     "StruggleRecord": "due_ms floor_ms",
     "TimelineRecord": "clock_ms",
-    "WindowRecord": "swept_ms packed_through_ms since_ms",
+    "WindowRecord": "swept_ms packed_through_ms since_ms muted_until_ms",
 }
 """The fields in the time of their timeline, which is log time for live metrics."""
 

@@ -37,6 +37,7 @@ def encode_window(window: StudentWindow) -> Iterator[bytes]:
         stored.level.extend(window.level.pack())
         stored.estimates.extend(window.level.pack_estimates())
         stored.pushed.extend(window.level.pushed)
+        stored.muted_until_ms = window.level.muted_until_ms
     if window.omissions.total:
         stored.omissions.extend(window.omissions.encode())
         stored.omitted_total = window.omissions.total
@@ -75,6 +76,7 @@ def decode_window(stored: metrics_record_pb2.WindowRecord) -> StudentWindow:
         window.packed_through_ms = stored.packed_through_ms
     if stored.level:
         window.level = Level.unpack(stored.level, stored.estimates, stored.pushed)
+        window.level.muted_until_ms = stored.muted_until_ms
     window.omissions.total = stored.omitted_total
     for gaps in stored.omissions:
         window.omissions.load(gaps)

@@ -36,6 +36,8 @@ class Level:
     """(time, confidence in millionths) of estimates whose outcomes are not known yet, by time."""
     pushed: tuple[int, ...] = ()
     """Time and severity of the last push of a pattern; empty before the first."""
+    muted_until_ms: int = 0
+    """End of the student's mute, for her later alerts."""
 
     def copy(self) -> Level:
         return replace(self, sums_micro=self.sums_micro[:], estimates=self.estimates[:])

@@ -138,8 +138,17 @@ class Timeline:
 
     def apps_of(self, classroom_id: str, student_id: str) -> int:
         """Counts the windows of a student in a classroom."""
+        return len(self._places_of(classroom_id, student_id))
+
+    def windows_in(self, classroom_id: str, student_id: str) -> list[StudentWindow]:
+        """Returns the windows of a student in a classroom, by app."""
         keys = self.classrooms.get(classroom_id, [])
-        return bisect_left(keys, (f"{student_id}\0", "")) - bisect_left(keys, (student_id, ""))
+        return [self.windows[keys[at]] for at in self._places_of(classroom_id, student_id)]
+
+    def _places_of(self, classroom_id: str, student_id: str) -> range:
+        keys = self.classrooms.get(classroom_id, [])
+        first = bisect_left(keys, (student_id, ""))
+        return range(first, bisect_left(keys, (f"{student_id}\0", ""), first))
 
     def has_idle(self, now_ms: int) -> bool:
         """Whether a live window has had no batch for too long."""

@@ -11,6 +11,8 @@ KINDS = {"x": "error", "o": "correct", "h": "hint", "p": "pause", "b": "backspac
 VALUES = {"p": 40, "b": 14}
 UNWEIGHED_LEVEL = 28
 """The last feature level without the rule."""
+ONE_LISTING_LEVEL = 29
+"""The last feature level at which an alert counts as one listing, and has its own mute."""
 NO_RISK = (("detector.min_decisions", "1000"),)
 """Settings with which the model gives no severity, so that only the answers and patterns do."""
 ANY_RISK = (

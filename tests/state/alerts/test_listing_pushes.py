@@ -4,6 +4,7 @@ import pytest
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.alerts import model
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.state.alerts.answering import (
     CRITICAL,
     HIGH,
@@ -11,6 +12,7 @@ from tests.state.alerts.answering import (
     MEDIUM,
     NO_PATTERNS,
     NO_RISK,
+    ONE_LISTING_LEVEL,
     act,
     answer,
     change_setting,
@@ -52,8 +54,22 @@ def test_the_time_until_the_next_push_counts_from_the_last_one():
     assert (pushed, len(lesson.alerts())) == ([True, False, True, False, True], 5)
 
 
-def test_an_alert_that_came_too_soon_for_a_push_gets_one_if_it_still_lists_when_it_may():
-    lesson = known_app(*NO_RISK, ("alert.push_again_after", "2m"), ("alert.exit_after", "0ms"))
+def test_a_push_that_came_too_soon_needs_no_further_batch():
+    lesson = known_app(*NO_RISK, *NO_PATTERNS, ("alert.push_again_after", "2m"))
+    answer(lesson, "xxxxx")
+    no_need(lesson)
+    answer(lesson, "xxxxx")
+    wait(lesson, 110)
+    assert pushes(lesson) == [HIGH]
+    before = len(lesson.entries)
+    wait(lesson, 15)
+    assert pushes(lesson) == [HIGH, HIGH]
+    check_frozen(lesson.entries, before, lambda: 0)
+
+
+def test_at_level_29_an_alert_that_came_too_soon_for_a_push_gets_one_after_a_later_batch():
+    limits = ("alert.push_again_after", "2m"), ("alert.exit_after", "0ms")
+    lesson = known_app(*NO_RISK, *limits, level=ONE_LISTING_LEVEL)
     answer(lesson, "xxxxx")
     no_need(lesson)
     answer(lesson, "xxxxx")
@@ -197,15 +213,20 @@ def test_a_snoozed_alert_comes_back_only_if_it_lists_the_student(before, after, 
 # --- subscribers with a least severity
 
 
-def test_a_subscriber_gets_each_fall_of_an_alert_that_had_its_severity():
-    lesson = known_app(*NO_RISK, *NO_PATTERNS)
+@pytest.mark.parametrize(("level", "last"), [(ONE_LISTING_LEVEL, LOW), (FEATURE_LEVEL, HIGH)])
+def test_a_subscriber_gets_each_fall_of_an_alert_that_had_its_severity(level, last):
+    lesson = known_app(*NO_RISK, *NO_PATTERNS, level=level)
     answer(lesson, "p" + "x" * 5 + "o")
     wait(lesson, 15)
     answer(lesson, "oooo")
     wait(lesson, 200)
     found = [(each.change, each.alert.severity) for each in events(lesson, min_severity=HIGH)]
     lowered = alert_pb2.ALERT_CHANGE_SEVERITY_LOWERED
-    assert found[-3:] == [(lowered, MEDIUM), (lowered, LOW), (alert_pb2.ALERT_CHANGE_RESOLVED, LOW)]
+    assert found[-3:] == [
+        (lowered, MEDIUM),
+        (lowered, LOW),
+        (alert_pb2.ALERT_CHANGE_RESOLVED, last),
+    ]
 
 
 def test_a_subscriber_gets_nothing_of_a_later_low_alert_of_the_same_student():

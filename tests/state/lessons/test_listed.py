@@ -2,16 +2,23 @@
 
 import pytest
 
+from gaia_grpc.state.lessons import table
 from tests.state.alerts.answering import (
     HIGH,
+    LOW,
     MEDIUM,
     NO_RISK,
+    ONE_LISTING_LEVEL,
+    act,
     answer,
     known_app,
     no_need,
     severity,
+    standing,
+    wait,
 )
 from tests.state.metrics.lessons import ROOM
+from tests.state.snapshot_checks import restored, whole
 
 VISIT = {"student_id": "ana", "teacher_id": "kim", "kind": "help", "app_name": "reading"}
 
@@ -21,8 +28,8 @@ def row(lesson):
     return next(each for each in record.students if each.student_id == "ana")
 
 
-def with_low_alert(*settings):
-    lesson = known_app(*NO_RISK, *settings)
+def with_low_alert(*settings, **level):
+    lesson = known_app(*NO_RISK, *settings, **level)
     lesson.do(put_classroom={"classroom_id": ROOM, "student_ids": ["ana", "ben"]})
     answer(lesson, "o" * 9 + "xoxoxo")
     return lesson
@@ -69,8 +76,8 @@ def test_an_alert_ends_in_the_record_when_a_teacher_closes_it():
 
 
 @pytest.mark.parametrize("rule", ["on", "off"])
-def test_a_rise_from_low_to_medium_is_the_start_only_while_the_rule_is_on(rule):
-    lesson = known_app(*NO_RISK, ("alert.weigh_answers", rule))
+def test_at_level_29_a_rise_from_low_to_medium_is_the_start_only_while_the_rule_is_on(rule):
+    lesson = known_app(*NO_RISK, ("alert.weigh_answers", rule), level=ONE_LISTING_LEVEL)
     answer(lesson, "op")
     opened_ms = lesson.now_ms
     answer(lesson, "x")
@@ -79,8 +86,8 @@ def test_a_rise_from_low_to_medium_is_the_start_only_while_the_rule_is_on(rule):
     assert starts == [lesson.now_ms if rule == "on" else opened_ms]
 
 
-def test_listing_a_student_in_one_app_leaves_her_alert_in_another_as_it_was():
-    lesson = with_low_alert()
+def test_at_level_29_listing_a_student_in_one_app_leaves_her_alert_in_another_as_it_was():
+    lesson = with_low_alert(level=ONE_LISTING_LEVEL)
     answer(lesson, "xxx", app="math")
     in_math_ms = lesson.now_ms
     lesson.do(record_intervention=VISIT)
@@ -89,3 +96,112 @@ def test_listing_a_student_in_one_app_leaves_her_alert_in_another_as_it_was():
         (in_math_ms, in_math_ms),
         (lesson.now_ms, 0),
     ]
+
+
+# --- each listing has an entry
+
+SHORT_MUTE = ("alert.acknowledged_mute", "5s")
+
+
+def visit(lesson):
+    act(lesson, "record_intervention", *standing(lesson), student_id="ana", kind="help")
+
+
+def recover(lesson):
+    """Gives right answers until the alert is low; returns the time at which it fell."""
+    while severity(lesson) > LOW:
+        answer(lesson, "o")
+    assert standing(lesson)
+    return lesson.now_ms
+
+
+def end(lesson):
+    assert lesson.do(end_lesson={"classroom_id": ROOM}).lesson_end.ended
+    lesson.machine = restored(whole(lesson.machine))
+    return row(lesson)
+
+
+@pytest.mark.parametrize("rule", ["on", "off"])
+def test_a_rise_from_low_to_medium_is_the_start(rule):
+    lesson = known_app(*NO_RISK, ("alert.weigh_answers", rule))
+    answer(lesson, "opx")
+    assert [each.start_ms for each in row(lesson).alerts] == [lesson.now_ms]
+
+
+def test_a_second_spell_without_a_visit_is_not_reached():
+    lesson = with_low_alert(SHORT_MUTE)
+    answer(lesson, "xxxxx")
+    first_ms = lesson.now_ms
+    visit(lesson)
+    fell_ms = recover(lesson)
+    assert not row(lesson).waiting
+    answer(lesson, "xxxxx")
+    second_ms = lesson.now_ms
+    assert row(lesson).waiting
+    lesson.advance(2_000)
+    ana = end(lesson)
+    assert [
+        (each.start_ms, each.end_ms, each.visit_ms, each.unanswered) for each in ana.alerts
+    ] == [
+        (first_ms, fell_ms, first_ms, False),
+        (second_ms, lesson.now_ms, 0, True),
+    ]
+    assert (ana.not_reached, len(lesson.alerts())) == (True, 1)
+
+
+def test_each_spell_has_its_own_highest_severity():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    recover(lesson)
+    answer(lesson, "h" * 30)
+    assert [each.severity for each in end(lesson).alerts] == [HIGH, MEDIUM]
+
+
+@pytest.mark.parametrize(("lasts_s", "not_reached"), [(10, False), (60, True)])
+def test_a_spell_that_the_mute_after_a_visit_hid_is_not_unanswered(lasts_s, not_reached):
+    lesson = with_low_alert(("alert.acknowledged_mute", "70s"))
+    answer(lesson, "xxxxx")
+    visit(lesson)
+    recover(lesson)
+    answer(lesson, "xxxxx")
+    wait(lesson, lasts_s)
+    ana = end(lesson)
+    assert ([each.stuck for each in ana.alerts], ana.not_reached) == ([True, True], not_reached)
+
+
+def test_a_snoozed_spell_is_unanswered_although_a_visit_came_long_before():
+    lesson = with_low_alert(SHORT_MUTE)
+    lesson.do(record_intervention=VISIT)
+    answer(lesson, "xxxxx")
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=60_000)
+    assert end(lesson).not_reached
+
+
+def test_a_visit_answers_the_later_alerts_of_the_same_spell():
+    lesson = with_low_alert()
+    answer(lesson, "xxx", app="math")
+    listed_ms = lesson.now_ms
+    lesson.advance(2_000)
+    lesson.do(record_intervention=VISIT)
+    answer(lesson, "xxxxx")
+    found = [(each.start_ms, each.visit_ms) for each in row(lesson).alerts]
+    assert found == [(listed_ms, listed_ms + 2_000)] * 2
+
+
+def test_a_visit_that_names_a_fallen_alert_counts_for_its_last_spell():
+    lesson = with_low_alert()
+    for _ in range(2):
+        answer(lesson, "xxxxx")
+        recover(lesson)
+    visit(lesson)
+    assert [each.visit_ms for each in row(lesson).alerts] == [0, lesson.now_ms]
+
+
+def test_the_spells_of_a_student_are_limited_like_her_alerts(monkeypatch):
+    monkeypatch.setattr(table, "MAX_ALERTS", 2)
+    lesson = with_low_alert()
+    for _ in range(3):
+        answer(lesson, "xxxxx")
+        recover(lesson)
+    (record,) = lesson.ask(list_lessons={"classroom_id": ROOM}).list_lessons.lessons
+    assert (len(row(lesson).alerts), record.incomplete) == (2, True)

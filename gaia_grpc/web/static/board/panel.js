@@ -10,7 +10,7 @@ import { icon, lesson } from "./draw.js";
 import { fullNameOf, nameOf } from "./names.js";
 import { Buttons } from "./next.js";
 import { sentence } from "./reasons.js";
-import { NEEDS, statisticsOf, timeOfRecord } from "./students.js";
+import { listedAt, NEEDS, statisticsOf, timeOfRecord } from "./students.js";
 import { go, isNoting } from "./visits.js";
 import { Ask, isVisiting, Noted, Unsent } from "./visit.js";
 
@@ -111,7 +111,7 @@ function Lesson({ student }) {
   const total = (counts) => counts.reduce((sum, each) => sum + each, 0);
   const length = found.step_ms * right.length;
   const begin = found.end_ms - length;
-  const mark = alert ? Math.max(0, (timeOfRecord(alert.createTime) - begin) / length) : 1;
+  const mark = alert ? Math.max(0, (listedAt(alert) - begin) / length) : 1;
   const times = [timeOf(wallOf(begin)), timeOf(wallOf(begin + length / 2)), time.value < found.end_ms + found.step_ms ? words.now : timeOf(wallOf(found.end_ms))];
   return html`<div>
     <h2>${words.lesson}</h2>

@@ -30,8 +30,11 @@ export const asksForHelp = (alert, now) => isRequest(alert) && Number(alert.mute
 // Returns the state in which an alert lists its student; a low one lists nobody.
 export const urgencyOf = (alert) => (isRequest(alert) ? "asked" : URGENCY[alert.severity]);
 
+// Returns when an alert's student was listed. Peers below feature level 30 only tell when it was raised.
+export const listedAt = (alert) => Number(alert.listedAtMs ?? 0) || timeOfRecord(alert.createTime);
+
 // Returns when an alert was last news. Only the metrics have the time of a repeated request.
-export const newsTimeOf = (alert, { helpAt }) => Math.max(timeOfRecord(alert.createTime), isRequest(alert) ? helpAt : 0);
+export const newsTimeOf = (alert, { helpAt }) => Math.max(timeOfRecord(alert.createTime), listedAt(alert), isRequest(alert) ? helpAt : 0);
 
 // Adds up the windows of one student in all apps. The cluster counts the answers, and the server says
 // of what `kind` each metric type is.
@@ -157,7 +160,7 @@ function needsOf(student, visit, own, now) {
     return isRequest(alert) || !isAttended;
   };
   const rank = (alert) => NEEDS.indexOf(urgencyOf(alert));
-  return alerts.filter(isNeed).sort((a, b) => rank(a) - rank(b) || timeOfRecord(a.createTime) - timeOfRecord(b.createTime));
+  return alerts.filter(isNeed).sort((a, b) => rank(a) - rank(b) || listedAt(a) - listedAt(b));
 }
 
 // Besides the state it returns the open `visit`, and `newsAt`: an action now answers all up to that time.
@@ -170,7 +173,7 @@ function stateOf(student, own, now) {
   const [alert] = needs;
   const risk = Math.max(...needs.map((each) => each.confidence ?? 0));
   const mine = alerts.some((each) => each.teacherId === own.me);
-  return { ...known, state: urgencyOf(alert), at: timeOfRecord(alert.createTime), alert, risk, mine };
+  return { ...known, state: urgencyOf(alert), at: listedAt(alert), alert, risk, mine };
 }
 
 function unlistedStateOf(student, visit, own, now) {
@@ -181,7 +184,9 @@ function unlistedStateOf(student, visit, own, now) {
   if (own.away.has(id)) return { state: "away", at: now };
 
   const visitedAt = timeOfRecord(visits[0]?.createTime);
-  const snoozed = alerts.find((each) => mutedUntil(each) > now && urgencyOf(each) && each.state !== "ALERT_STATE_ACKNOWLEDGED");
+  // A visit mutes all her alerts, and acknowledges only one.
+  const isSnoozed = (each) => each.state !== "ALERT_STATE_ACKNOWLEDGED" && Math.abs(mutedAt(each) - visitedAt) > 1000;
+  const snoozed = alerts.find((each) => mutedUntil(each) > now && urgencyOf(each) && isSnoozed(each));
   if (snoozed) return { state: "later", at: mutedUntil(snoozed) };
   if (!student.signalAt) return { state: "blank", at: now };
   if (now - student.signalAt >= WINDOW_MS) return { state: "gone", at: student.signalAt };

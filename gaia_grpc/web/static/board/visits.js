@@ -123,7 +123,7 @@ async function send(socket, student, { kind, note: text }) {
 // Returns the stored visit; nothing if it was refused.
 async function intervene(socket, student, answered, fields) {
   const [named = answered[0], ...others] = answered.filter(urgencyOf);
-  // A visit mutes only the alert that it names. Without "I'll go", the others are not muted yet.
+  // Below feature level 30, a visit mutes only the alert that it names. Without "I'll go", the others are not muted yet.
   const unmuted = others.filter((alert) => !isRequest(alert) && Number(alert.mutedUntilMs ?? 0) <= student.newsAt);
   if (unmuted.length) await each(socket, unmuted, { do: "acknowledge" });
   const done = await act(socket, { do: "intervene", ...fields, student_id: student.id, alert_id: named?.alertId ?? "", app_name: student.app });

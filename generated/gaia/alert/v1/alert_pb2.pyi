@@ -107,7 +107,7 @@ class _AlertChangeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_AlertChan
     ALERT_CHANGE_ACKNOWLEDGED: _AlertChange.ValueType  # 4
     """A teacher saw it."""
     ALERT_CHANGE_SNOOZED: _AlertChange.ValueType  # 5
-    """Muted for a time."""
+    """Muted for a time: by a snooze, or by an action on another alert of the student."""
     ALERT_CHANGE_RESOLVED: _AlertChange.ValueType  # 6
     """Closed."""
     ALERT_CHANGE_INTERVENTION: _AlertChange.ValueType  # 7
@@ -139,7 +139,7 @@ ALERT_CHANGE_ESCALATED: AlertChange.ValueType  # 3
 ALERT_CHANGE_ACKNOWLEDGED: AlertChange.ValueType  # 4
 """A teacher saw it."""
 ALERT_CHANGE_SNOOZED: AlertChange.ValueType  # 5
-"""Muted for a time."""
+"""Muted for a time: by a snooze, or by an action on another alert of the student."""
 ALERT_CHANGE_RESOLVED: AlertChange.ValueType  # 6
 """Closed."""
 ALERT_CHANGE_INTERVENTION: AlertChange.ValueType  # 7
@@ -263,6 +263,7 @@ class Alert(_message.Message):
     PUSHED_AT_MS_FIELD_NUMBER: _builtins.int
     INTERVENTIONS_FIELD_NUMBER: _builtins.int
     OCCURRENCES_FIELD_NUMBER: _builtins.int
+    LISTED_AT_MS_FIELD_NUMBER: _builtins.int
     alert_id: _builtins.str
     """Id, assigned by the cluster."""
     classroom_id: _builtins.str
@@ -276,7 +277,9 @@ class Alert(_message.Message):
     pattern: _builtins.str
     """Dominant pattern, for example excessive_errors or repeated_errors."""
     severity: Global___Severity.ValueType
-    """How urgent it is."""
+    """How urgent it is. From feature level 30 on, a resolved alert has its highest severity, with the
+    pattern, confidence, evidence and explanation of that time.
+    """
     confidence: _builtins.float
     """Probability that this student will struggle unproductively in this app during the next 5
     minutes, 0 to 1. It does not measure an emotion.
@@ -302,7 +305,9 @@ class Alert(_message.Message):
     acknowledged_by: _builtins.str
     """Teacher who acknowledged it."""
     muted_until_ms: _builtins.int
-    """End of the mute, in milliseconds; 0 if it is not muted."""
+    """End of the mute, in milliseconds; 0 if it is not muted. From feature level 30 on, a student's
+    alerts in one classroom share it, except her requests for help.
+    """
     resolved_at_ms: _builtins.int
     """Time at which it was resolved, in milliseconds; 0 while it is open."""
     pushed: _builtins.bool
@@ -331,6 +336,11 @@ class Alert(_message.Message):
     """Number of interventions for it."""
     occurrences: _builtins.int
     """How often an operational alert happened."""
+    listed_at_ms: _builtins.int
+    """Time at which its student was last listed, in milliseconds: when this alert became at least
+    medium, or earlier if another one listed her already. A request for help has its own time. It
+    is 0 if the alert has not listed her since feature level 30.
+    """
     @_builtins.property
     def evidence(self) -> _containers.RepeatedCompositeFieldContainer[Global___Evidence]:
         """Why it was raised."""
@@ -375,10 +385,11 @@ class Alert(_message.Message):
         pushed_at_ms: _builtins.int = ...,
         interventions: _builtins.int = ...,
         occurrences: _builtins.int = ...,
+        listed_at_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["create_time", b"create_time"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_by", b"acknowledged_by", "alert_id", b"alert_id", "app_name", b"app_name", "base_rate", b"base_rate", "classroom_id", b"classroom_id", "confidence", b"confidence", "coverage", b"coverage", "create_time", b"create_time", "detected_at_ms", b"detected_at_ms", "escalated_at_ms", b"escalated_at_ms", "escalated_to", b"escalated_to", "evidence", b"evidence", "explanation", b"explanation", "interventions", b"interventions", "kind", b"kind", "last_sequence", b"last_sequence", "model_version", b"model_version", "muted_until_ms", b"muted_until_ms", "occurrences", b"occurrences", "pattern", b"pattern", "pushed", b"pushed", "pushed_at_ms", b"pushed_at_ms", "resolution_note", b"resolution_note", "resolved_at_ms", b"resolved_at_ms", "resolved_by", b"resolved_by", "severity", b"severity", "state", b"state", "student_id", b"student_id", "subject", b"subject", "suggested_action", b"suggested_action", "teacher_id", b"teacher_id", "timeline_id", b"timeline_id", "window_s", b"window_s"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_by", b"acknowledged_by", "alert_id", b"alert_id", "app_name", b"app_name", "base_rate", b"base_rate", "classroom_id", b"classroom_id", "confidence", b"confidence", "coverage", b"coverage", "create_time", b"create_time", "detected_at_ms", b"detected_at_ms", "escalated_at_ms", b"escalated_at_ms", "escalated_to", b"escalated_to", "evidence", b"evidence", "explanation", b"explanation", "interventions", b"interventions", "kind", b"kind", "last_sequence", b"last_sequence", "listed_at_ms", b"listed_at_ms", "model_version", b"model_version", "muted_until_ms", b"muted_until_ms", "occurrences", b"occurrences", "pattern", b"pattern", "pushed", b"pushed", "pushed_at_ms", b"pushed_at_ms", "resolution_note", b"resolution_note", "resolved_at_ms", b"resolved_at_ms", "resolved_by", b"resolved_by", "severity", b"severity", "state", b"state", "student_id", b"student_id", "subject", b"subject", "suggested_action", b"suggested_action", "teacher_id", b"teacher_id", "timeline_id", b"timeline_id", "window_s", b"window_s"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -177,6 +177,7 @@ class WindowRecord(_message.Message):
     SINCE_MS_FIELD_NUMBER: _builtins.int
     ESTIMATES_FIELD_NUMBER: _builtins.int
     PUSHED_FIELD_NUMBER: _builtins.int
+    MUTED_UNTIL_MS_FIELD_NUMBER: _builtins.int
     timeline_id: _builtins.str
     """Timeline; empty for live metrics."""
     student_id: _builtins.str
@@ -203,6 +204,8 @@ class WindowRecord(_message.Message):
     """Measurements up to here are in the packed history; absent where it has not begun."""
     since_ms: _builtins.int
     """Past windows that end later were measured in its classroom; 0 if all were."""
+    muted_until_ms: _builtins.int
+    """End of the student's mute, which her later alerts take; 0 without one."""
     @_builtins.property
     def series(self) -> _containers.RepeatedCompositeFieldContainer[Global___SeriesRecord]:
         """Its measurements by type, sorted. The first of a further piece may go on with the last of the
@@ -249,10 +252,11 @@ class WindowRecord(_message.Message):
         since_ms: _builtins.int = ...,
         estimates: _abc.Iterable[_builtins.int] | None = ...,
         pushed: _abc.Iterable[_builtins.int] | None = ...,
+        muted_until_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_packed_through_ms", b"_packed_through_ms", "packed_through_ms", b"packed_through_ms"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_packed_through_ms", b"_packed_through_ms", "accepted_total", b"accepted_total", "app_name", b"app_name", "classroom_id", b"classroom_id", "estimates", b"estimates", "further_piece", b"further_piece", "late_total", b"late_total", "level", b"level", "omissions", b"omissions", "omitted_total", b"omitted_total", "packed_through_ms", b"packed_through_ms", "pushed", b"pushed", "series", b"series", "since_ms", b"since_ms", "student_id", b"student_id", "swept_ms", b"swept_ms", "timeline_id", b"timeline_id", "touched_ms", b"touched_ms", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_packed_through_ms", b"_packed_through_ms", "accepted_total", b"accepted_total", "app_name", b"app_name", "classroom_id", b"classroom_id", "estimates", b"estimates", "further_piece", b"further_piece", "late_total", b"late_total", "level", b"level", "muted_until_ms", b"muted_until_ms", "omissions", b"omissions", "omitted_total", b"omitted_total", "packed_through_ms", b"packed_through_ms", "pushed", b"pushed", "series", b"series", "since_ms", b"since_ms", "student_id", b"student_id", "swept_ms", b"swept_ms", "timeline_id", b"timeline_id", "touched_ms", b"touched_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__packed_through_ms: _TypeAlias = _typing.Literal["packed_through_ms"]  # noqa: Y015
     _WhichOneofArgType__packed_through_ms: _TypeAlias = _typing.Literal["_packed_through_ms", b"_packed_through_ms"]  # noqa: Y015
@@ -659,6 +663,7 @@ class EpisodeRecord(_message.Message):
     MIXED_FIELD_NUMBER: _builtins.int
     PEAK_FIELD_NUMBER: _builtins.int
     DISMISSED_FIELD_NUMBER: _builtins.int
+    PEAK_REASON_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number of its alert."""
     timeline_id: _builtins.str
@@ -685,6 +690,8 @@ class EpisodeRecord(_message.Message):
     """gaia.alert.v1.Severity, the highest that its alert had."""
     dismissed: _builtins.bool
     """Whether a teacher closed it, and no new trouble has come since."""
+    peak_reason: _builtins.bytes
+    """A gaia.alert.v1.Alert with only the reason for its highest severity; empty after its end."""
     def __init__(
         self,
         *,
@@ -701,10 +708,11 @@ class EpisodeRecord(_message.Message):
         mixed: _builtins.bool = ...,
         peak: _builtins.int = ...,
         dismissed: _builtins.bool = ...,
+        peak_reason: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "closed_ms", b"closed_ms", "dismissed", b"dismissed", "due_ms", b"due_ms", "hold_until_ms", b"hold_until_ms", "mixed", b"mixed", "number", b"number", "opened_ms", b"opened_ms", "pattern_group", b"pattern_group", "peak", b"peak", "severity", b"severity", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["app_name", b"app_name", "closed_ms", b"closed_ms", "dismissed", b"dismissed", "due_ms", b"due_ms", "hold_until_ms", b"hold_until_ms", "mixed", b"mixed", "number", b"number", "opened_ms", b"opened_ms", "pattern_group", b"pattern_group", "peak", b"peak", "peak_reason", b"peak_reason", "severity", b"severity", "student_id", b"student_id", "timeline_id", b"timeline_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

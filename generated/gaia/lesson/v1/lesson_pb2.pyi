@@ -253,7 +253,9 @@ Global___StudentLesson: _TypeAlias = StudentLesson  # noqa: Y015
 
 @_typing.final
 class LessonAlert(_message.Message):
-    """LessonAlert is one alert of a student in a lesson."""
+    """LessonAlert is one alert of a student in a lesson. From feature level 30 on, an alert that lists
+    her several times has one for each time.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -266,9 +268,9 @@ class LessonAlert(_message.Message):
     STUCK_FIELD_NUMBER: _builtins.int
     UNANSWERED_FIELD_NUMBER: _builtins.int
     start_ms: _builtins.int
-    """Time at which it was raised."""
+    """Time at which the student was listed; for a low alert, when it was raised."""
     end_ms: _builtins.int
-    """Time at which it ended; 0 while it is open."""
+    """Time at which it ended or fell to low; 0 before that."""
     severity: _alert_pb2.Severity.ValueType
     """The highest severity that it had."""
     asked: _builtins.bool
@@ -281,7 +283,7 @@ class LessonAlert(_message.Message):
     """Whether it makes the student count as stuck."""
     unanswered: _builtins.bool
     """Whether such an alert got no visit, also not within 5 minutes after its end, and no teacher
-    closed it.
+    closed it. One that begins and ends within the mute after a visit is not unanswered.
     """
     def __init__(
         self,
