@@ -196,6 +196,16 @@ def test_a_request_id_returns_no_hidden_task(make):
     assert submit(log, request_id="r") == first
 
 
+def test_one_hidden_task_refuses_the_request_id_of_a_batch():
+    log, body = Shop(), {"tasks": [{"task_type": "essay"}, {"task_type": "mail"}]}
+    with log.caller("shop"):
+        log.do(enqueue_tasks=body, request_id="r")
+    add_again(log)
+    follow(log, "essay")
+    with log.caller("shop"):
+        assert log.refuse(enqueue_tasks=body, request_id="r").reason == "REQUEST_ID_REUSED"
+
+
 def test_a_key_outlasts_the_task_of_the_predecessor():
     log, first = from_a_predecessor()
     second = submit(log)

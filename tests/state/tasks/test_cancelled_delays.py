@@ -61,16 +61,53 @@ def test_a_delay_keeps_its_length(make, steps):
     assert delay_left_ms(make, steps) == DELAY_MS
 
 
-def test_below_its_level_the_delay_is_shortened():
-    left_ms = delay_left_ms(enqueued, "delay cancel skip back undo", CANCELLED_DELAY_LEVEL - 1)
-    assert left_ms == DELAY_MS - SKIP_MS
+@pytest.mark.parametrize(
+    ("steps", "left_ms"),
+    [("delay cancel skip back undo", DELAY_MS - SKIP_MS), ("delay skip back", DELAY_MS)],
+)
+def test_below_its_level_only_a_cancelled_delay_is_shortened(steps, left_ms):
+    assert delay_left_ms(enqueued, steps, level=CANCELLED_DELAY_LEVEL - 1) == left_ms
 
 
-def test_a_delay_that_leaves_no_event_moves_back_with_the_skip():
-    log = FlowLog()
-    real_ms, task_id = log.now_ms, log.enqueue("flow")
+def wait_for_room(log, first):
+    log.complete(first)
+    assert log.suspend(log.take("flow"), seconds=9) == "SCHEDULED"
+
+
+def cancel(log, first):
+    log.complete(first)
+    bulk(log, "CANCEL", task_type="flow")
+
+
+@pytest.mark.parametrize(("act", "delay_ms"), [(wait_for_room, 0), (cancel, 9_000)])
+def test_a_delay_whose_event_is_gone_moves_back_with_the_skip(act, delay_ms):
+    log = FlowLog(("task.max_history", "1"))
+    real_ms, first = log.now_ms, log.begin()
+    task_id = log.enqueue("flow", delay_ms=delay_ms, depends_on=[first.task_id])
+    log.off_for(SKIP_MS)
+    act(log, first)
+    assert end_after_taking_back(log, real_ms, task_id) == 9_000
+
+
+@pytest.mark.parametrize("kept_events", ["1", "64"])
+def test_an_earlier_attempt_does_not_date_a_delay_that_leaves_no_event(kept_events):
+    log = FlowLog(("task.max_history", kept_events))
+    real_ms, task_id = log.now_ms, log.fail(log.begin(), retry_delay_ms=1).task_id
     log.off_for(SKIP_MS)
     assert log.suspend(log.take("flow"), seconds=9) == "SCHEDULED"
+    assert end_after_taking_back(log, real_ms, task_id) == 9_000
+
+
+def test_a_task_that_was_requeued_during_the_skip_is_available_at_once():
+    log = FlowLog()
+    real_ms, task_id = log.now_ms, enqueued(log)
+    log.off_for(SKIP_MS)
+    log.do(cancel_task={"task_id": task_id})
+    log.do(requeue_task={"task_id": task_id})
+    assert end_after_taking_back(log, real_ms, task_id) == 0
+
+
+def end_after_taking_back(log, real_ms, task_id):
     log.do(catch_up={"to_ms": real_ms, "clocks": 2, "agreed": True})
     log.do(take_back_skips={})
-    assert log.task(task_id).available_time.ToMilliseconds() == real_ms + 9_000
+    return log.task(task_id).available_time.ToMilliseconds() - real_ms
