@@ -12,6 +12,7 @@
     grids.py        a teacher's small table, whole and in memory
     apart.py        runs a reader in a process with little time
     class_lists.py  the names of a class, pasted or in a file
+    unknown_headings.py  finds the names in such a list if it has no known heading
     numbers.py      reads numbers, also with decimal commas
     times.py        reads times in the forms of people, programs and spreadsheets
     zones.py        finds a time zone by its name

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from gaia_grpc.files import grids
@@ -14,13 +14,25 @@ from gaia_grpc.files.records import Record
 from gaia_grpc.files.rows import Row, shorten
 from gaia_grpc.files.sources import bytes_source
 from gaia_grpc.files.tables import MAX_LINES_ABOVE, MAX_NAME_LENGTH, name_key
+from gaia_grpc.files.unknown_headings import (
+    BULLET,
+    Answer,
+    Question,
+    find_layout,
+    is_table,
+    name_places,
+)
 from gaia_grpc.files.workbooks import is_workbook
 
 _KEYS: Final = {column: [*map(name_key, names)] for column, names in NAME_COLUMNS.items()}
-_BULLET: Final = re.compile(r"\A(?:[0-9]{1,3}[.) ]|[-•*] )")
+_FAMILY_COLUMNS: Final = {"familyName", "Last Name", "secondFamilyName"}
 _MAILBOX: Final = re.compile(r"<[^<>@]*+@[^<>]*+>")
 _NO_NAME: Final = re.compile(r"\A#|:|\d{4}-")
 _SUFFIXES: Final = ("jr", "sr", "ii", "iii", "iv")
+_NO_ANSWER: Final = Answer()
+
+_Texts = tuple[dict[int, str], Question | None]
+"""The names by their lines, and what the teacher must confirm."""
 
 
 @dataclass(slots=True)
@@ -30,23 +42,27 @@ class ClassList:
     left_out: list[str] = field(default_factory=list)
     """The lines that gave no name, apart from the header."""
     note: str = ""
+    question: Question | None = None
+    """If there is one, the names are a guess until the teacher has answered it."""
 
 
-def read_class_list(name: str, data: bytes) -> ClassList:
+def read_class_list(name: str, data: bytes, answer: Answer = _NO_ANSWER) -> ClassList:
     """Raises `InvalidArgumentError` with a code as `read_set` does, or `unclear_names`."""
     source = bytes_source(name or "the text", data)
     with grids.small_file(source):
         if is_workbook(source):
             grid = grids.sheet_grid(source, _score)
+            text = "\n".join("\t".join(map(_plain, cells)) for _, cells in grid.rows)
         else:
             text, note = grids.text_of(source)
+            text = _with_tabs(text)
             grid = grids.text_grid(text, source.name, _score)
             grid = grid if _score(grid.rows) else _as_list(text, grid)
             grid.note = note
     if grid.rows[grids.MAX_ROWS :]:
         raise grids.refusal("too_many_students", f"it has more than {grids.MAX_ROWS:,} lines")
-    texts = _under_header(grid) if _score(grid.rows) else _without_header(grid)
-    found = ClassList(note=grid.note)
+    texts, question = (_under_header if _score(grid.rows) else _without_header)(grid, answer)
+    found = ClassList(note=grid.note, question=question and replace(question, text=text))
     for line, cells in grid.rows:
         if line in texts:
             text = _cleaned(texts[line])
@@ -56,6 +72,18 @@ def read_class_list(name: str, data: bytes) -> ClassList:
             else:
                 found.left_out.append(shorten(" ".join(filter(None, cells))))
     return found
+
+
+def _with_tabs(text: str) -> str:
+    """A table that is copied from a document may have spaces between its columns."""
+    lines = [each.strip() for each in text.strip().split("\n")]
+    if not all("  " in each for each in lines if each) or re.search("[\t,;|]", text):
+        return text
+    return "\n".join(re.sub("  +", "\t", each) for each in lines)
+
+
+def _plain(cell: str) -> str:
+    return " ".join(cell.replace('"', "").split())
 
 
 def _places(cells: Sequence[str]) -> dict[str, int]:
@@ -89,16 +117,19 @@ def _score(rows: Sequence[Record]) -> int:
     return _rank(_header(rows)[1])
 
 
-def _under_header(grid: grids.Grid) -> dict[int, str]:
-    """Returns the names by their lines."""
+def _under_header(grid: grids.Grid, answer: Answer) -> _Texts:
     first, header = _header(grid.rows)
     above = {line: "" for line, _ in grid.rows if line < first}
     below = [each for each in grid.rows if each[0] > first and each[1] != header]
+    body = [cells for _, cells in below]
     if sum(map(bool, header)) == 1:
-        if grid.separator == ",":  # `Berg, Ana` under `Name`
+        if grid.separator == "," and not is_table(body):  # `Berg, Ana` under `Name`
             below = [(line, [", ".join(filter(None, cells))]) for line, cells in below]
-        return above | _without_header(grids.Grid(below))
+        texts, question = _without_header(grids.Grid(below), answer)
+        return above | texts, question
     places, rows = _places(header), {}
+    if places.keys() <= _FAMILY_COLUMNS and set(name_places(body)) - {*places.values()}:
+        return _without_header(grid, answer)  # the heading of the given names is unknown
     for line, cells in below:
         if any(cells[len(header) :]):
             raise _unclear(line)
@@ -111,7 +142,7 @@ def _under_header(grid: grids.Grid) -> dict[int, str]:
     for line, row in rows.items():
         given, family, whole = name_in(row, is_part=is_part)
         above[line] = f"{given} {family}" if (given and family) or not whole else whole
-    return above
+    return above, None
 
 
 def _as_list(text: str, grid: grids.Grid) -> grids.Grid:
@@ -124,6 +155,8 @@ def _as_list(text: str, grid: grids.Grid) -> grids.Grid:
         names = re.split("[;\n]", _MAILBOX.sub(";", text))
     elif len(lines) == 1 and (";" in text or text.count(",") > 1):
         names = text.split(";" if ";" in text else ",")
+    elif is_table([cells for _, cells in grid.rows]):
+        return grid
     elif is_doubled:
         raise _unclear(1)
     elif grid.separator == "," and all(each.count(",") == each.count(", ") < 2 for each in lines):
@@ -134,28 +167,34 @@ def _as_list(text: str, grid: grids.Grid) -> grids.Grid:
     return grids.Grid([(line, [each]) for line, each in enumerate(names, 1) if each])
 
 
-def _without_header(grid: grids.Grid) -> dict[int, str]:
-    """Joins the cells of a row, but for columns of numbers, classes, addresses and sexes."""
-    places = range(max((len(cells) for _, cells in grid.rows), default=0))
-    kept = [
-        place
-        for place in places
-        for column in [[_BULLET.sub("", grids.cell_at(cells, place)) for _, cells in grid.rows]]
-        if any(each and not re.search(r"[0-9@]|\A[mfwdMFWD]\Z", each) for each in column)
-    ]
-    found = {}
-    for line, cells in grid.rows:
-        parts = [text for place in kept or places if (text := grids.cell_at(cells, place))]
+def _without_header(grid: grids.Grid, answer: Answer) -> _Texts:
+    """Joins the cells of a row that hold a name."""
+    found = {line: "" for line, _ in grid.rows}
+    # A remark such as `Class: 5b` needs no question, and says nothing about the columns.
+    rows = [(line, cells) for line, cells in grid.rows if not _is_remark(cells)]
+    layout = find_layout([cells for _, cells in rows], answer)
+    named = name_places([cells for _, cells in rows])
+    may_be_list = grid.separator in (",", ";") and not layout.headings
+    for line, cells in rows:
+        if cells in layout.headings:
+            continue
+        parts = [text for place in layout.places if (text := grids.cell_at(cells, place))]
         found[line] = " ".join(parts).strip(",;")
-        is_list = len(parts) > 2 and grid.separator in (",", ";")
+        is_list = may_be_list and sum(bool(grids.cell_at(cells, at)) for at in named) > 2
         if is_list or ";" in found[line] or found[line].count(",") > 1:
             raise _unclear(line)
-    return found
+    return found, layout.question
+
+
+def _is_remark(cells: Sequence[str]) -> bool:
+    first = next(filter(None, cells), "")
+    is_label = ":" in first and not first[0].isdigit()
+    return is_label or first.startswith("# ") or first.lower() in grids.SUMS
 
 
 def _cleaned(text: str) -> str:
     words = unicodedata.normalize("NFC", text).replace('"', "").split()
-    text = _BULLET.sub("", " ".join(each for each in words if "@" not in each)).strip(" ,")
+    text = BULLET.sub("", " ".join(each for each in words if "@" not in each)).strip(" ,")
     family, _, given = text.partition(",")
     is_turned = given and "," not in given and name_key(given) not in _SUFFIXES
     return f"{given.strip()} {family.strip()}" if is_turned else text

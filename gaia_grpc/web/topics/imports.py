@@ -18,6 +18,7 @@ from gaia_grpc.files.apart import read_apart
 from gaia_grpc.files.class_lists import read_class_list
 from gaia_grpc.files.questions import sets as question_sets
 from gaia_grpc.files.questions.tables import Reading
+from gaia_grpc.files.unknown_headings import Answer
 from gaia_grpc.web.messages import MAX_JOINED, MAX_TEXT, Request, plain_all
 from gaia_grpc.web.signin.names import Names, short_names, typed_name
 
@@ -34,8 +35,7 @@ async def read_set(client: Client, request: Request, names: Names) -> dict[str, 
     """Returns the questions of a file, and why lines are left out."""
     words = request.texts_by_key("words")
     true_false = words.get("true", "True"), words.get("false", "False")
-    header = False if request.flag("no_header") else request.flag("header") or None
-    reading = Reading(request.texts("columns"), request.text("key"), header)
+    reading = Reading(request.texts("columns"), request.text("key"), _has_header(request))
     reader = partial(question_sets.read_set, true_false=true_false, reading=reading)
     found = await _read(request, partial(reader, as_bank=request.flag("bank")))
     return {
@@ -52,7 +52,8 @@ async def read_set(client: Client, request: Request, names: Names) -> dict[str, 
 async def read_names(client: Client, request: Request, names: Names) -> dict[str, Any]:
     """Returns the names of a file, and how students would see them among the `others`."""
     others = request.texts("others")[:MAX_PREVIEWED]
-    found = await _read(request, read_class_list)
+    answer = Answer(_has_header(request), request.texts("columns"))
+    found = await _read(request, partial(read_class_list, answer=answer))
     new = found.names[:MAX_PREVIEWED]
     whole = {f"{at:03}": typed_name(text) for at, text in enumerate([*others, *new])}
     short, counts = short_names(whole), Counter(each.full.casefold() for each in whole.values())
@@ -61,6 +62,10 @@ async def read_names(client: Client, request: Request, names: Names) -> dict[str
         "short": [short[each] for each in whole][len(others) :],
         "equal": [name for key, name in spellings.items() if name and counts[key] > 1],
     }
+
+
+def _has_header(request: Request) -> bool | None:
+    return False if request.flag("no_header") else request.flag("header") or None
 
 
 async def _read(request: Request, reader: Callable[[str, bytes], Result]) -> Result:
