@@ -17,6 +17,7 @@ from gaia_grpc.cli.output import (
     counted,
     enum_word,
     moment_text,
+    print_note,
     print_plain_json,
     print_table,
 )
@@ -27,6 +28,7 @@ if TYPE_CHECKING:
 
 MOST_WINDOWS = 1_000_000
 NAMES = ("what", "time", "studentId", "appName", "before", "after")
+NOT_REPLAYED = "not counted: requests for help, and alerts for wrong written answers"
 
 
 def replay_alerts(
@@ -50,6 +52,7 @@ def replay_alerts(
     """Show how other settings would have changed past alerts.
 
     Uses the stored input of the detector, in steps of 5 s. Nothing in the cluster changes.
+    Requests for help and alerts for wrong written answers are not part of that input.
     """
     from gaia_grpc.what_if import differences
 
@@ -71,6 +74,7 @@ def replay_alerts(
         windows, [(each.name, each.value) for each in settings], pairs
     )
     rows = [row for difference in differ if (row := _row(difference))]
+    print_note(NOT_REPLAYED)
     if json_output:
         print_plain_json(
             {

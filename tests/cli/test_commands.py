@@ -323,7 +323,8 @@ def test_an_alert_is_snoozed_and_answered(gaia: Gaia) -> None:
 def test_the_past_is_computed_again_with_other_settings(gaia: Gaia) -> None:
     publish_errors(gaia, "cli-class-4", "cli-hal")
     replay = ("alerts", "replay", "--classroom", "cli-class-4", "--since", "1h")
-    told = gaia(*replay)[1]
+    _, told, note = gaia(*replay)
+    assert note == "not counted: requests for help, and alerts for wrong written answers\n"
     assert told == "1 alert with the current settings, 1 with the new ones\nno differences\n"
     changes = ("--set", "alert.repeated_errors=9", "--set", "alert.excessive_errors=10")
     table = gaia(*replay, *changes)[1]
@@ -438,6 +439,25 @@ def test_dead_letters_are_counted_listed_and_requeued_by_their_cause(gaia: Gaia)
     assert answer(gaia, "tasks", "requeue", *cause, "--json")["requeued"] == []
     assert re.search(r"KeyError: rubric\n +\S?second line\n", gaia("tasks", "get", bug)[1])
     assert gaia("tasks", "requeue", "--failed", *only)[1] == "requeued 1 of 1 task\n"
+
+
+def test_a_requeued_group_names_the_command_for_its_dependents(gaia: Gaia) -> None:
+    session_id = register(gaia, "cli-left")
+    first = last = gaia("tasks", "enqueue", "cli.left", "--max-retries", "0")[1].split()[0]
+    for task_type in ("cli.report", "cli.mail"):
+        request = json.dumps({"taskType": task_type, "dependsOn": [last]})
+        last = answer(gaia, "call", "TaskService/EnqueueTask", request)["task"]["taskId"]
+    claim = json.dumps({"sessionId": session_id, "taskTypes": ["cli.left"]})
+    [task] = answer(gaia, "call", "TaskService/ClaimTasks", claim)["tasks"]
+    failure = {"taskId": first, "claimToken": task["claimToken"], "sessionId": session_id}
+    answer(gaia, "call", "TaskService/FailTask", json.dumps(failure | {"error": "no disk"}))
+    _, out, err = gaia("tasks", "requeue", "--failed", "--type", "cli.left")
+    assert out == "requeued 1 of 1 task\n"
+    title, command = err.splitlines()
+    assert title == "flows or dependents of these tasks that are still failed: 1; to requeue:"
+    assert command.endswith("  # 1 of the type cli.report")
+    followed = gaia(*command.partition("#")[0].split()[1:])
+    assert followed == (0, "requeued 1 of 1 task and 1 dependent\n", "")
 
 
 def test_the_reason_of_a_cancellation_does_not_get_the_type_of_an_old_error(gaia: Gaia) -> None:

@@ -1,0 +1,34 @@
+"""Finds the flows and dependents that stay failed when the tasks that failed them are requeued."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterable, AsyncIterator, Sequence
+from typing import TYPE_CHECKING
+
+from gaia_grpc.common.failure_causes import FailureGroup, group_failures
+from gaia_grpc.errors import GaiaError
+
+if TYPE_CHECKING:
+    from gaia.task.v1 import task_pb2
+
+
+async def find_left_failed(
+    requeued: Sequence[task_pb2.Task], failed: AsyncIterable[task_pb2.Task]
+) -> list[FailureGroup]:
+    """Returns those of `failed` that can be requeued next, by their causes.
+
+    It is only a hint, so an error gives nothing: the requeue has succeeded.
+    """
+    task_ids = {each.task_id for each in requeued}
+    parent_ids = {each.parent_task_id for each in requeued}
+
+    async def related() -> AsyncIterator[task_pb2.Task]:
+        async for task in failed:
+            is_related = task.task_id in parent_ids or not task_ids.isdisjoint(task.depends_on)
+            if is_related and task.task_id not in task_ids and not task.outcome_used:
+                yield task
+
+    try:
+        return await group_failures(related()) if requeued else []
+    except GaiaError:
+        return []
