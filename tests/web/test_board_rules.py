@@ -493,3 +493,79 @@ async def test_a_pause_holds_the_students_page_only_in_a_lesson(page, outside_le
         return Object.assign(Object.create(Desk.prototype), state).place().set.setId;
     }"""
     assert await page.evaluate(script, outside_lesson) == shown
+
+
+async def test_a_further_column_is_no_part_of_a_typed_name(page):
+    found = await call(page, "names", "parseNames", "s1,Ana,Berg,7\ns2;Ben 2;b@x.example\ns3 Cem 2")
+    assert found == {"s1": "Ana Berg", "s2": "Ben 2", "s3": "Cem 2"}
+
+
+SEATS = """async ([told, aggregates, ofSet, ended, now]) => {
+    const { render } = await import("/static/vendor/preact.mjs");
+    const { html } = await import("/static/html.js");
+    const { readStudents } = await import("/static/board/students.js");
+    const { standingsOf } = await import("/static/sets/presence.js");
+    const { room, time } = await import("/static/board/data.js");
+    const { Room } = await import("/static/board/room.js");
+    const { Next } = await import("/static/board/next.js");
+    [time.value, room.value] = [now, { classroomId: "5b", record: {} }];
+    const set = { setId: "s", state: "SET_STATE_OPEN", questionIds: ["a", "b"], ...ofSet };
+    const ana = { state: "online", question_id: "a", writing: [], since_ms: now - 420000, ...told };
+    const found = { sets: new Map([["s", set]]), join: {}, presence: { ana } };
+    const records = {
+        aggregates: new Map([["ana", aggregates]]), lessons: {}, visits: {}, alerts: new Map(),
+        standingOf: standingsOf(found, () => new Map()),
+    };
+    const own = { away: new Map(), going: new Map(), sending: new Map() };
+    const shared = { classroomId: "5b", students: readStudents(["ana"], records, own, now) };
+    const into = document.createElement("div");
+    render(html`<${Room} ...${shared} ended=${ended} restraints=${[]} />
+        <${Next} ...${shared} hard=${[]} onShown=${() => {}} />`, into);
+    const texts = [".seat small", ".rest"].map((each) => into.querySelector(each)?.textContent);
+    render(null, into);
+    return texts.map((each) => each?.replace(/\\s+/g, " ").trim());
+}"""
+
+
+async def test_a_student_who_only_looks_at_a_question_gets_a_cue(page):
+    async def shown(told=(), aggregates=(), of_set=(), ended=None):
+        return await page.evaluate(SEATS, [dict(told), aggregates, dict(of_set), ended, NOW_MS])
+
+    assert await shown() == ["question 1, 7 min", "Long at one questionana 7 min"]
+    for reason in (
+        {"told": {"since_ms": NOW_MS - 4 * MINUTE_MS}},
+        {"told": {"writing": ["a"]}},
+        {"aggregates": [measured("error", 4 * MINUTE_MS) | {"appName": "gaia"}]},
+        {"of_set": {"paused": True}},
+        {"of_set": {"pacedQuestionId": "a"}},
+    ):
+        assert await shown(**reason) == ["question 1", None], reason
+    signed_out = {"state": "out", "question_id": ""}
+    assert await shown(signed_out) == ["not in", None]
+    assert await shown(signed_out, ended={"endMs": NOW_MS}) == ["no work", None]
+
+
+async def test_the_summary_tells_a_students_times_once_and_in_order(page):
+    script = """async ([alerts, now]) => {
+        const { render } = await import("/static/vendor/preact.mjs");
+        const { html } = await import("/static/html.js");
+        const { Summary } = await import("/static/term/summary.js");
+        const { timeOf } = await import("/static/words.js");
+        const into = document.createElement("div");
+        const students = [{ studentId: "ana", notReached: true, alerts }];
+        render(html`<${Summary} lesson=${{ classroomId: "5b", students }} roster=${[]} />`, into);
+        let text = [...into.querySelectorAll("dd p")].map((each) => each.textContent).join("|");
+        for (let at = 0; at < 30; at++) text = text.replace(timeOf(now + at * 60000), `(${at})`);
+        return text.split("|");
+    }"""
+
+    def span(start, end, **fields):
+        times = {"startMs": NOW_MS + start * MINUTE_MS, "endMs": end and NOW_MS + end * MINUTE_MS}
+        return {"stuck": True, "unanswered": True, **times, **fields}
+
+    alerts = [span(20, 0), span(1, 5), span(2, 3), span(4, 8), span(7, 9), span(12, 13)]
+    alerts += [span(25, 26), span(15, 16, asked=True), span(2, 3, asked=True)]
+    assert await page.evaluate(script, [alerts, NOW_MS]) == [
+        "May have needed help from (1), and again from (12), (20)",
+        "Asked for help at (2), and again at (15)",
+    ]

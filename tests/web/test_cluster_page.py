@@ -181,6 +181,36 @@ async def test_a_group_that_fails_again_comes_back_and_a_double_click_counts_onc
     await tasks.delete_all(task_filter(task_type="again"))
 
 
+async def test_a_retried_group_tells_of_its_flow_and_dependents(site: Site) -> None:
+    tasks = site.client.tasks
+    flow, child = await fail_flow(site.client, 2)
+    await tasks.requeue(child)
+    await tasks.enqueue_batch([new_task("report", depends_on=[child])])
+    session = (await site.client.sessions.register("worker-left")).session
+    [claimed] = (await tasks.claim(session.session_id, task_types=["mark"])).tasks
+    await tasks.fail(claimed, error="no points")
+    async with visit(site.browser, site.link("/cluster")) as operator:
+        page = operator.page
+        row = page.get_by_role("row").filter(has=page.get_by_role("link", name="mark", exact=True))
+        await row.get_by_role("button", name="See why").click()
+        await page.get_by_role("button", name="Try 1 again").click()
+        await expect(page.locator(".why [role=status]")).to_have_text(
+            "1 task is in the queue again. Still failed: 2 flows or dependents of these tasks. "
+            "Try again under mark-class, report."
+        )
+    await tasks.cancel(child)
+    await tasks.delete_all(task_filter(task_id=flow))
+    await tasks.delete_all(task_filter(task_type="report"))
+
+
+async def test_a_teachers_link_is_told_that_the_page_is_for_operators(site: Site) -> None:
+    link = f"{site.web.origin}/cluster#{site.web.tokens.teacher}"
+    async with visit(site.browser, link) as teacher:
+        await expect(teacher.page.locator("h1")).to_have_text("This page is for operators")
+        await teacher.page.goto(site.link("/cluster"))
+        await expect(teacher.page.locator(".verdict")).to_be_visible()
+
+
 async def test_a_task_has_a_page_that_a_search_finds(site: Site) -> None:
     client, wicked = site.client, "<img src=x onerror=document.title='broken'> ü"
     task_id = (await client.tasks.enqueue("essay", wicked.encode(), account="oak")).task_id

@@ -403,6 +403,29 @@ async def test_a_teacher_picks_the_questions_that_fit_her_set_from_a_bank(school
     assert [each.text for each in saved.questions[1:]] == ["Twice 99?", "Twice 999?"]
 
 
+async def test_a_list_with_an_unknown_heading_makes_no_class_until_the_teacher_answers(school):
+    table = "Uczeń,Rok,Nazwisko\nAna,7,Berg\nBen,7,Cole".encode()
+    async with school.teach("/names", "headings") as kim:
+        page = kim.page
+        await page.get_by_label("Name of the class").fill("7d")
+        file = {"name": "a.csv", "mimeType": "text/csv", "buffer": table}
+        await page.locator("[type=file]").set_input_files(file)
+        question = page.locator("legend")
+        await expect(question).to_have_text("Is this a heading? Uczeń, Rok, Nazwisko")
+        await check_access(page)
+        await press(page, "Make the class")
+        await page.get_by_label("No, a student").check()
+        await page.get_by_text("3 names", exact=True).wait_for()
+        await page.get_by_label("Yes, a heading").check()
+        await page.get_by_text("2 names", exact=True).wait_for()
+        await page.get_by_role("combobox").first.select_option("")
+        await press(page, "Make the class")
+        await page.wait_for_url(re.compile("/sets/"))
+        await page.goto(page.url.replace("/sets/", "/names/"))
+        for at, name in enumerate(["Berg", "Cole"]):
+            await expect(page.locator(".typed input").nth(at)).to_have_value(name)
+
+
 async def test_a_class_and_a_table_with_two_readings_reach_the_student_as_meant(school):
     code = "Output?\nif x:\n    print(x)"
     table = f'Frage;A;B;C;Richtig;Streng\n"{code}";;;;ice;ja\nLargest?;Mars;Jupiter;{WICKED};1;'

@@ -35,12 +35,15 @@ const apart = computed(() => {
 
 export const nameOf = (id) => apart.value.get(id) || entryOf(typed.value, id) || entryOf(served.value, id)?.short || id;
 
+// A number, a class or an address after a name is no part of it.
+const cellsOf = (line) => line.split(/[,;\t]/).filter((cell, at) => at < 2 || !/[0-9@]/.test(cell));
+
 // Reads lines such as `student-17, Ben` or `student-17, Ben, Berg`.
 export const parseNames = (text) =>
   Object.fromEntries(
     text
       .split("\n")
-      .map((line) => (/[,;\t]/.test(line) ? line.split(/[,;\t]/) : line.trim().split(/\s+/)))
+      .map((line) => (/[,;\t]/.test(line) ? cellsOf(line) : line.trim().split(/\s+/)))
       .map(([id, ...parts]) => [id.trim().normalize(), parts.join(" ").trim().replace(/\s+/g, " ")])
       .filter(([id, name]) => id && name),
   );

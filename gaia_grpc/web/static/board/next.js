@@ -164,12 +164,15 @@ const withTimes = (list, pairs) => withNames((keep) => list(pairs.map(([name, wh
 
 function Rest({ students }) {
   const inState = (state) => students.filter((each) => each.state === state).sort((a, b) => a.at - b.at);
-  const quiet = inState("quiet").map((each) => [nameOf(each.id), time.value - each.at]);
+  const [quiet, stalled] = [inState("quiet"), inState("online").filter((each) => each.isStalled)].map((found) =>
+    found.map((each) => [nameOf(each.id), time.value - each.at]),
+  );
   const [gone, offline] = ["gone", "offline"].map((state) => inState(state).map((each) => [nameOf(each.id), timeOf(wallOf(each.at))]));
   const done = students.filter((each) => each.standing?.isDone).map((each) => nameOf(each.id));
   const unseen = notSeen(students, time.value).map((each) => nameOf(each.id));
   const lines = [
     ["pause", words.quiet, quiet.length && withTimes(words.quietFor, quiet)],
+    ["pause", words.stalled, stalled.length && withTimes(words.quietFor, stalled)],
     ["off", words.gone, gone.length && withTimes(words.goneSince, gone)],
     ["off", sentence([sets.offline]), offline.length && withTimes(words.goneSince, offline)],
     ["flag", sentence([sets.done]), done.length && withList(words.names, done)],

@@ -89,6 +89,8 @@ function seatState(student, ended, row, isStill) {
   const { state } = student;
   if (ended && worksAfter(student, ended)) return state === "work" ? "alone" : state;
   if (ended && !row && state === "gone") return "over";
+  // The end signs everybody out, so "not in" would call a student absent who was there.
+  if (ended && !row && state === "out") return "noWork";
   if (row && ["work", "seen", "quiet", "gone", "blank", "in", "out", "online", "offline"].includes(state)) return row.inVain ? "waited" : row.visits.length ? "visited" : "over";
   return isStill && ["quiet", "gone"].includes(state) ? "still" : state;
 }
@@ -97,7 +99,10 @@ function Seat({ classroomId, student, isOpen, state, hasStrip }) {
   const { id } = student;
   const [sign, told] = state === student.standing?.state ? labelOf(student.standing) : [SIGNS[state]];
   const colleague = state === "with" && student.who && student.who !== me.value && withName((name) => words.seat[state](0, name)[0], nameOf(student.who));
-  const [text, more] = told || colleague ? [told || colleague] : words.seat[state](time.value - student.at);
+  const isStalled = told && student.isStalled;
+  const [text, more] = isStalled
+    ? words.seat.stalled(time.value - student.at, told)
+    : told || colleague ? [told || colleague] : words.seat[state](time.value - student.at);
   const marked = ["asked", "soon", "look", "waited"].includes(state);
   const address = studentAddress(classroomId, id);
   return html`<li class=${`seat ${state}`} aria-current=${isOpen ? "true" : null}>
@@ -105,7 +110,7 @@ function Seat({ classroomId, student, isOpen, state, hasStrip }) {
       ${marked ? html`<mark translate="no">${nameOf(id)}</mark>` : html`<bdi translate="no">${nameOf(id)}</bdi>`}
       ${isIn(student) && html`<span class="unseen">${words.answers(student.right, student.wrong)}</span>`}
     </a>
-    ${text && html`<small>${sign && icon(sign)} ${text}<span>${more}</span></small>`}
+    ${text && html`<small>${isStalled ? icon("pause") : sign && icon(sign)} ${text}<span>${more}</span></small>`}
     ${isPresent(student) && hasStrip && strip(student.recent)}
   </li>`;
 }

@@ -129,7 +129,13 @@ function toldByPage(student, standing, now) {
   if (student.signalAt && !student.app && standing.state === "out" && !standing.hasBegun) return null;
   const visitedAt = timeOfRecord(student.visits[0]?.createTime);
   if (standing.state === "online" && !standing.isDone && now - visitedAt < HELPED_MS) return { state: "seen", at: visitedAt };
-  return { state: standing.state, at: standing.sinceMs, byMetrics: student.state };
+  return { state: standing.state, at: standing.sinceMs, byMetrics: student.state, isStalled: isStalled(student, standing, now) };
+}
+
+// Without answers there are no metrics, so no alert tells of a student who only looks at her question.
+function isStalled({ activeAt }, { place, writing, isDone, isLed, sinceMs }, now) {
+  if (!place || isDone || isLed || writing.includes(place.questionId)) return false;
+  return now - Math.max(sinceMs, activeAt) >= WINDOW_MS;
 }
 
 const mutedUntil = (alert) => Number(alert.mutedUntilMs ?? 0);

@@ -7,6 +7,7 @@ const HOUR_MS = 3600000;
 export const APART_MS = 60000; // log time and wall time differ after an outage
 
 export const cluster = signal(null); // { peers, queue, hour, events }; null until it is known
+export const refusal = signal(null); // the error that came in the place of `cluster`
 export const sessions = signal(null); // id -> session; null until they are known
 export const arrivals = signal({ apps: new Map(), sinceMs: 0 }); // name -> what the app sent to the doors
 export const metering = signal({ limits: new Map(), budgets: new Map(), isKnown: false }); // by name, by account
@@ -21,6 +22,8 @@ export const wallOf = (timestamp) => Date.parse(timestamp) + (Math.abs(aheadMs) 
 export function followCluster(socket) {
   const ends = [
     socket.subscribe({ topic: "cluster" }, (message) => {
+      refusal.value = message.type === "error" ? message : null;
+      if (refusal.value) return;
       const known = message.type === "snapshot" ? {} : cluster.value;
       const oldest = Date.now() - HOUR_MS;
       const recent = (list, time) => (list ?? []).filter((each) => each[time] >= oldest);

@@ -1,14 +1,14 @@
 // /cluster and its tables: is it well, and if not, what to do?
 import { useEffect } from "preact/hooks";
 import { inCell } from "../cell.js";
-import { Waiting } from "../entry.js";
+import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { entryOf } from "../stored.js";
 import { useSubscription } from "../subscription.js";
 import { cluster as words, common, exactTimeOf, timeOf } from "../words.js";
 import { Apps } from "./apps.js";
 import { concerns } from "./concerns.js";
-import { APART_MS, cluster, followCluster, metering, now, sessions } from "./data.js";
+import { APART_MS, cluster, followCluster, metering, now, refusal, sessions } from "./data.js";
 import { LastHour } from "./hour.js";
 import { Budgets, Limits } from "./limits.js";
 import { Peers } from "./peers.js";
@@ -36,7 +36,8 @@ export function Page({ parts: [table, taskId], socket, state, go }) {
     const { bad, rest } = peers ? judge(peers) : { rest: words.title };
     document.title = `GAIA: ${bad ?? ""}${rest}`;
   });
-  if (!peers && (state.value.isForeign || state.value.isUnreachable)) return html`<${Waiting} state=${state} />`;
+  if (refusal.value?.code === "PERMISSION_DENIED") return html`<${Plain} title=${words.forOperators} text=${words.forOperatorsHelp} />`;
+  if (!peers && (refusal.value || state.value.isForeign || state.value.isUnreachable)) return html`<${Waiting} state=${state} refusal=${refusal.value?.message} />`;
   const lostAt = !state.value.connected && Date.now() - state.value.liveAt > LOST_MS ? state.value.liveAt : 0;
   const inside = taskId
     ? html`<${Task} key=${taskId} socket=${socket} taskId=${taskId} />`

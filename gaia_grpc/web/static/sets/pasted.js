@@ -5,11 +5,19 @@ import { sets as words } from "../words.js";
 import { explain } from "./data.js";
 import { upload } from "./upload.js";
 
-/** @import { Done, FieldEvent, Refused, Socket } from "./types.js" */
+/** @import { Done, FieldEvent, NamesQuestion, Refused, Socket } from "./types.js" */
 
-/** @typedef {Partial<Done["read_names"]> & { text: string, beside?: string, refusal?: Refused }} Read */
+/** @typedef {Partial<Done["read_names"]> & { text: string, beside?: string, answer?: Answer, refusal?: Refused }} Read */
+/** @typedef {{ header?: boolean, no_header?: boolean, columns?: string[] }} Answer */
 
 const TYPING_MS = 500;
+/** @type {Answer} */
+const NO_ANSWER = {};
+
+/** @param {string} text */
+const firstLineOf = (text) => text.trim().split("\n")[0] ?? "";
+/** @param {Answer} answer */
+const isAnswered = (answer) => Boolean(answer.header || answer.no_header);
 
 /**
  * @param {Socket} socket
@@ -20,30 +28,43 @@ export function useNames(socket, others = []) {
   const [last, setLast] = useState(/** @type {Read} */ ({ text: "" }));
   const [isBusy, setBusy] = useState(false);
   const beside = others.join("\n");
-  /** @type {(source: File | string) => Promise<Read>} */
-  const read = (source) =>
-    upload(socket, "read_names", source, { others }).then(
-      (found) => ({ ...found, text, beside }),
-      (refusal) => ({ refusal, text, beside }),
+  // An answer holds for as long as the list begins with the same line.
+  const [given, setGiven] = useState({ line: "", answer: NO_ANSWER });
+  const answer = given.line === firstLineOf(text) ? given.answer : NO_ANSWER;
+  /** @param {Answer} next */
+  const setAnswer = (next) => setGiven({ line: firstLineOf(text), answer: next });
+  const isRead = text === last.text && answer === last.answer;
+  /** @type {(source: File | string, said?: Answer) => Promise<Read>} */
+  const read = (source, said = answer) =>
+    upload(socket, "read_names", source, { others, ...said }).then(
+      (found) => ({ ...found, text, beside, answer: said }),
+      (refusal) => ({
+        refusal,
+        text,
+        beside,
+        answer: said,
+        question: isAnswered(said) ? last.question : null,
+      }),
     );
   useEffect(() => {
-    if (text === last.text && (!text || beside === last.beside)) return;
+    if (text ? isRead && beside === last.beside : !last.text) return;
     let isWanted = true;
     const timer = setTimeout(
       () => read(text).then((found) => isWanted && setLast(found)),
-      TYPING_MS,
+      text === last.text && !isRead ? 0 : TYPING_MS,
     );
     return () => {
       isWanted = false;
       clearTimeout(timer);
     };
-  }, [text, beside]);
+  }, [text, beside, answer]);
   /** A file's names go into the field, where they can be changed. @param {FieldEvent} event */
   const pick = async ({ target }) => {
     if (!target.files?.[0]) return;
-    const found = await read(target.files[0]);
+    const found = await read(target.files[0], NO_ANSWER);
     target.value = "";
-    found.text = found.names?.join("\n") ?? text;
+    found.text = found.question?.text ?? found.names?.join("\n") ?? text;
+    if (found.names) setAnswer(NO_ANSWER);
     setLast(found);
     setText(found.text);
   };
@@ -51,23 +72,56 @@ export function useNames(socket, others = []) {
   const settle = async () => {
     if (!text.trim()) return [];
     setBusy(true);
-    const found = text === last.text && last.names ? last : await read(text);
+    const found = isRead && last.names ? last : await read(text);
     setBusy(false);
     setLast(found);
-    return found.names;
+    return found.question && !(isAnswered(answer) && found.names?.length) ? undefined : found.names;
   };
-  return { text, setText, last, pick, settle, isBusy };
+  return { text, setText, last, pick, settle, isBusy, answer, setAnswer };
 }
 
 /** @param {{ title: string, field: ReturnType<typeof useNames>, rows: string, required?: boolean }} props */
-export function Pasted({ title, field: { text, setText, last, pick }, rows, required }) {
-  const { short = [], equal = [], left_out: leftOut = [], note, refusal } = last;
+export function Pasted({
+  title,
+  field: { text, setText, last, pick, answer, setAnswer },
+  rows,
+  required,
+}) {
+  const { short = [], equal = [], left_out: leftOut = [], note, refusal, question } = last;
   return html`<label><b>${title}</b><small>${words.pasteHelp}</small>
     <textarea name="names" rows=${rows} required=${required} spellcheck=${false} dir="auto" value=${text} onInput=${(/** @type {FieldEvent} */ event) => setText(event.target.value)}></textarea></label>
     <label><small>${words.namesFile}</small><input type="file" onChange=${pick} /></label>
+    ${question && html`<${Ask} question=${question} answer=${answer} onAnswer=${setAnswer} />`}
     <p class="seen">${short.length > 0 && html`<span class="soft">${words.seenAs}</span> ${short.map((each, at) => html`${at > 0 && " · "}<bdi translate="no">${each}</bdi>`)}`}</p>
     ${equal.length > 0 && html`<p role="alert"><mark>${withList(words.equalNames, equal)}</mark></p>`}
     ${leftOut.length > 0 && html`<p dir="auto">${words.noNamesIn} ${leftOut.join(" · ")}</p>`}
     ${note && html`<p>${words.checkNames(note)}</p>`}
     ${refusal && html`<p role="alert"><strong>${explain(refusal)}</strong></p>`}`;
+}
+
+/** @param {{ question: NamesQuestion, answer: Answer, onAnswer: (answer: Answer) => void }} props */
+function Ask({ question: { heading, columns }, answer, onAnswer }) {
+  const roles = columns.map((each, at) => answer.columns?.[at] ?? each.role);
+  /** @type {(key: "header" | "no_header", title: string) => unknown} */
+  const choice = (key, title) =>
+    html`<label><input type="radio" name="heading" required checked=${Boolean(answer[key])} onChange=${() => onAnswer({ columns: answer.columns, [key]: true })} /> ${title}</label>`;
+  /** @type {(at: number) => (event: FieldEvent) => void} */
+  const set = (at) => (event) =>
+    onAnswer({
+      ...answer,
+      columns: roles.map((role, place) => (place === at ? event.target.value : role)),
+    });
+  return html`<fieldset class="stack heading">
+    <legend><b role="alert">${words.isHeading}</b> <bdi translate="no">${heading}</bdi></legend>
+    ${choice("header", words.aHeading)}${choice("no_header", words.aStudent)}
+    ${
+      columns.length > 1 &&
+      html`<div class="columns">${columns.map(
+        (each, at) =>
+          each.example &&
+          html`<label key=${at}><b dir="auto" translate="no">${each.heading}</b><small class="soft" dir="auto" translate="no">${each.example}</small>
+        <select value=${roles[at]} onChange=${set(at)}>${Object.entries(words.nameRoles).map(([role, text]) => html`<option value=${role === "none" ? "" : role}>${text}</option>`)}</select></label>`,
+      )}</div>`
+    }
+  </fieldset>`;
 }

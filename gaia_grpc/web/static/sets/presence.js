@@ -61,7 +61,9 @@ export function standingsOf(found, tries, set) {
     const hasBegun = left.length < asked.length;
     const hasAll = hasBegun && left.every((each) => ended.includes(each));
     const isDone = state !== "out" && hasAll && !typed.length;
-    return { state, place, writing: typed, hasBegun, hasAll, isDone, sinceMs: since_ms };
+    const shown = open.find((each) => each.setId === place?.setId);
+    const isLed = Boolean(shown?.paused || shown?.pacedQuestionId);
+    return { state, place, writing: typed, hasBegun, hasAll, isDone, isLed, sinceMs: since_ms };
   };
 }
 

@@ -144,7 +144,7 @@
  * @property {{ set: QuestionSet }} put_set
  * @property {{ set: QuestionSet }} copy_set
  * @property {Table} read_set
- * @property {{ names: string[], short: string[], equal: string[], left_out: string[], note: string }} read_names
+ * @property {{ names: string[], short: string[], equal: string[], left_out: string[], note: string, question: NamesQuestion | null }} read_names
  * @property {{ csv: string }} write_set
  * @property {{ csv: string }} export_set
  * @property {{ classroom_id: string }} put_own_class
@@ -202,6 +202,12 @@
 
 // What the pages hold and hand on.
 /**
+ * @typedef {object} NamesQuestion Whether a list of names has a heading, and which columns hold the names.
+ * @property {string} heading
+ * @property {{ heading: string, example: string, role: string }[]} columns
+ * @property {string} text
+ */
+/**
  * @typedef {object} Standing One student in a set.
  * @property {Presence["state"]} state
  * @property {{ setId: string, questionId: string, number: number } | null} place The question on her screen.
@@ -209,6 +215,7 @@
  * @property {boolean} hasBegun
  * @property {boolean} hasAll She has answered every question that takes answers.
  * @property {boolean} isDone She also is in, and writes nothing more.
+ * @property {boolean} isLed Her set is paused, or the teacher leads through its questions.
  * @property {number} sinceMs
  */
 /**

@@ -3,6 +3,18 @@
 const BY_DAY = 28; // a time of up to so many days has a column a day, a longer one a column a week
 export const FEW_ANSWERS = 10; // a share of fewer says little
 
+// Returns a student's times of trouble, the oldest first. Alerts that overlap and fared alike are one.
+function joinOverlaps(alerts) {
+  const joined = [];
+  for (const alert of alerts.sort((a, b) => a.start - b.start)) {
+    const isAlike = (each) => ["asked", "unanswered", "visitAt"].every((key) => each[key] === alert[key]);
+    const open = joined.find((each) => isAlike(each) && (!each.end || each.end >= alert.start));
+    if (open) open.end = open.end && alert.end && Math.max(open.end, alert.end);
+    else joined.push(alert);
+  }
+  return joined;
+}
+
 // Returns the rows of a lesson in the cluster's JSON, where zeros are missing and times are texts.
 export const rowsOf = (lesson) =>
   (lesson.students ?? []).map((each) => ({
@@ -12,12 +24,12 @@ export const rowsOf = (lesson) =>
     kinds: (each.visits ?? []).map((visit) => visit.kind),
     start: Number(each.startMs), end: Number(each.endMs),
     visits: (each.visits ?? []).map(({ timeMs, kind }) => ({ at: Number(timeMs), kind })),
-    alerts: (each.alerts ?? [])
+    alerts: joinOverlaps((each.alerts ?? [])
       .filter((alert) => alert.stuck)
       .map((alert) => ({
         start: Number(alert.startMs), end: Number(alert.endMs ?? 0), visitAt: Number(alert.visitMs ?? 0),
         asked: Boolean(alert.asked), unanswered: Boolean(alert.unanswered),
-      })),
+      }))),
   }));
 
 // Returns a lesson of the topic `term`, with rows that know their lesson's `at`.

@@ -9,8 +9,14 @@ export const kindOf = (kind) => board.kinds[kind] ?? kind;
 export const inNameOrder = (rows) => [...rows].sort((a, b) => byName(fullNameOf(a.id), fullNameOf(b.id)));
 
 const isUnanswered = (row) => row.inVain || row.waiting;
-const once = (lines) => [...new Set(lines)]; // two alerts may begin in one minute
-const began = (alert) => (alert.asked ? words.askedAt : words.stuckAt)(timeOf(alert.start));
+
+// Returns one line for a student's requests and one for her other alerts, the earlier first.
+const beginnings = (alerts) =>
+  [...new Set(alerts.map((each) => each.asked))].map((asked) => {
+    const [first, ...later] = new Set(alerts.filter((each) => each.asked === asked).map((each) => timeOf(each.start)));
+    const [began, again] = asked ? [words.askedAt, words.askedAgain] : [words.stuckAt, words.stuckAgain];
+    return began(first) + (later.length ? again(later) : "");
+  });
 
 function visitText(row, { at, kind }) {
   const answered = row.alerts.find((each) => each.visitAt === at);
@@ -37,9 +43,9 @@ export function Summary({ lesson, roster, rosterMs = 0 }) {
     group(name, title, found, html`<p class="soft" translate="no">${found.map((each) => nameOf(each.id)).join(", ")}</p>`);
   return html`<div class="summary">
     ${cases("in-vain", isRunning ? words.waiting : words.inVain, rows.filter(isUnanswered), (row) =>
-      once(row.alerts.filter((each) => each.unanswered).map(began)))}
+      beginnings(row.alerts.filter((each) => each.unanswered)))}
     ${cases("helped", words.gotHelp, rows.filter((each) => each.visits.length), (row) => row.visits.map((each) => visitText(row, each)))}
-    ${cases("closed", words.closed, rows.filter((each) => each.stuck && !isUnanswered(each) && !each.visits.length), (row) => once(row.alerts.map(began)))}
+    ${cases("closed", words.closed, rows.filter((each) => each.stuck && !isUnanswered(each) && !each.visits.length), (row) => beginnings(row.alerts))}
     ${names("unvisited", words.noVisit, rows.filter((each) => !each.visits.length))}
     ${names("absent", rosterMs > Number(lesson.endMs) ? words.noWorkOrNew : words.noWork, inNameOrder(roster.filter((id) => !known.has(id)).map((id) => ({ id }))))}
     ${lesson.incomplete && html`<p class="soft">${words.incomplete}</p>`}
