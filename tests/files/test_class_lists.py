@@ -30,6 +30,8 @@ BOTH = ["Lena Müller", "Bo Chen"]
         "Lena Müller, Bo Chen, ",
         "Lena Müller; Bo Chen",
         "Lena Müller   7\nBo Chen       7",
+        "Lena  Müller\nBo Chen",
+        "Lena  Müller;7\nBo  Chen;7",
         "Lena Müller,7\nBo Chen,7",
         "Lena Müller, Year 7\nBo Chen, Year 7",
         "Name\nLena Müller,5b\nBo Chen,5b",
@@ -82,6 +84,12 @@ def test_a_line_that_may_hold_several_names_is_refused(text):
         ("Cognome;Nome\nMüller;Lena\nChen;Bo", "Cognome, Nome"),
         ("Surname,Known as\nMüller,Lena\nChen,Bo", "Surname, Known as"),
         ("Pupil name\nLena Müller\nBo Chen", "Pupil name"),
+        ("Red group\nLena Müller\nBo Chen", "Red group"),
+        (
+            "Pupil's first name;Family name (legal)\nLena;Müller\nBo;Chen",
+            "Pupil's first name, Family name (legal)",
+        ),
+        ("Legal last name;Called\nMüller;Lena\nChen;Bo", "Legal last name, Called"),
         ("5b\nLena Müller\nBo Chen", "5b"),
         ("Class 5b\nPupil name\nLena Müller\nBo Chen", "Class 5b / Pupil name"),
         ("Oak School\nUczeń,Rok\nLena Müller,7\nBo Chen,7", "Oak School / Uczeń, Rok"),
@@ -100,6 +108,9 @@ def test_an_unknown_heading_gets_a_question_and_is_no_student(text, heading):
         "Ana\nBen\nCem\nDua",
         "Anna B.\nBen\nCem\nDua",
         "Ana\nAna 2",
+        "Ana\nBen Cole\nCem\nDua",
+        "Ana\tBerg\nBen\tBerg",
+        "Ana\tBerg\nBen Li\tCole\nCem",
         "Ana\nBen Cole\nCem Ak",
         "Student 1\nStudent 2\nStudent 3",
         "Kwame Mensah\nBen Schüler\nLi Na\nAna Kind",
@@ -141,6 +152,11 @@ def test_a_third_column_of_words_or_a_repeated_one_gets_a_question_and_a_total_d
     assert (found.names, found.question.heading) == (["Ana", "Ben", "Cem", "Dua"], "Ana, Red")
     found = read_class_list("", b"Ana\tBerg\nTotal\t1")
     assert (found.names, found.question) == (["Ana Berg"], None)
+
+
+def test_a_remark_above_a_list_gets_no_question():
+    found = read_class_list("", b"# pupils\nClass: 7b\nAna\nBen")
+    assert (found.names, len(found.left_out), found.question) == (["Ana", "Ben"], 2, None)
 
 
 def test_a_saved_list_has_the_same_question_as_its_text_and_the_answer_picks_columns():
