@@ -37,6 +37,13 @@ def failed(error, error_type="", task_type="mark", **fields):
         ("Error code: 429 - {'status': 503}", "Error code: 429 - {'status': 503}"),
         ("status code 500, status_code=502", "status code 500, status_code=502"),
         ("HTTP Error 403, HTTP/1.1 404", "HTTP Error 403, HTTP/1.1 404"),
+        ("401, message='Unauthorized'", "401, message='Unauthorized'"),
+        ("Busy: 503 Service Unavailable", "Busy: 503 Service Unavailable"),
+        ("404 rows are lost: 200, or 300", "… rows are lost: …, or …"),
+        (
+            "<AioRpcError of RPC that terminated with:\n\tstatus = StatusCode.UNAVAILABLE\n\tmore",
+            "RPC failed with StatusCode.UNAVAILABLE",
+        ),
         ("status 4012, status 999, substatus 401", "status …, status …, substatus …"),
     ],
 )
@@ -181,8 +188,8 @@ class Mark(pydantic.BaseModel):
     ("text", "detail"),
     [
         ("<html>Bad gateway</html>", "json_invalid"),
-        ('{"score": 1}', "feedback missing"),
-        ('{"score": 11, "feedback": "[type=other]"}', "score less_than_equal"),
+        ('{"score": 1}', "'feedback' missing"),
+        ('{"score": 11, "feedback": "[type=other]"}', "'score' less_than_equal"),
     ],
 )
 def test_pydantics_errors_differ_by_field_and_kind(text, detail):
@@ -219,3 +226,44 @@ async def test_five_causes_that_differ_in_a_quoted_value_are_one_that_selects_th
 )
 async def test_few_variants_statuses_and_the_responses_of_providers_stay_apart(errors):
     assert len(await groups_of(*map(failed, errors))) == len(errors)
+
+
+@pytest.mark.parametrize(
+    "pattern",
+    [
+        "grading failed: ValueError({!r})",
+        "'Essay' object has no attribute {!r}",
+        "{!r} object is not callable",
+        "module 'marks' has no attribute {!r}",
+        "No module named {!r}",
+    ],
+)
+async def test_quoted_messages_and_names_of_code_are_different_causes(pattern):
+    errors = [failed(pattern.format(word)) for word in ("one", "two", "six", "ten", "none")]
+    assert len(await groups_of(*errors)) == 5
+
+
+async def test_a_name_with_an_apostrophe_joins_the_other_names():
+    errors = [failed(f"no file {name!r}") for name in (*NAMES[:4], "O'Brien")]
+    assert [each.count for each in await groups_of(*errors)] == [5]
+
+
+class Marks(pydantic.BaseModel):
+    by_student: dict[str, int] = {}
+    problem: str = ""
+
+    @pydantic.model_validator(mode="after")
+    def has_no_problem(self):
+        raise ValueError(self.problem)
+
+
+def invalid_marks(**fields):
+    with pytest.raises(pydantic.ValidationError) as raised:
+        Marks(**fields)
+    return failed(error_text(raised.value))
+
+
+async def test_pydantics_errors_differ_by_a_validators_message_and_not_by_a_key():
+    keys = [invalid_marks(by_student={name: "x"}) for name in NAMES]
+    messages = [invalid_marks(problem=each) for each in ("no rubric", "no essay")]
+    assert [each.count for each in await groups_of(*keys, *messages)] == [5, 1, 1]
