@@ -83,10 +83,10 @@ def _compare_sets(logs: Mapping[str, Sequence[Log]]) -> tuple[list[str], list[Ta
         "first name right": sets.gaia.first - metrics.gaia.first,
     }
     targets = [
-        _at_most(f"sets differ from metrics: {what}", abs(difference), MAX_DIFFERENCE)
+        _at_most(f"{what}, sets beside metrics", abs(difference), MAX_DIFFERENCE)
         for what, difference in differences.items()
     ]
-    targets.append(_at_most("sets: pushes a student and hour", sets.pushes.an_hour, MAX_PUSHES))
+    targets.append(_at_most("pushes a student and hour, sets", sets.pushes.an_hour, MAX_PUSHES))
     return texts, targets
 
 

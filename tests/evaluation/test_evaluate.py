@@ -37,6 +37,7 @@ def test_the_report_says_which_targets_are_met(command, tmp_path, monkeypatch):
     # The weak half is always listed, and nobody else is.
     assert re.search(r"\| algebra \| 0\.500 \| 0\.4\d\d \(\S+\) \| 1\.000 ", report)
     assert met["T6  listings that are right"] == "1.000"
+    assert met["T6  listings that are right, sets beside metrics"] == "0.000"
     assert "T6  students listed" in missed
     assert "| 3 | 30 | 0.333 |" in report
     assert f"| tutor | {STUDENTS} |" in report

@@ -228,7 +228,7 @@ class EpisodeAlerts:
         return min([now_ms, *[each.listed_at_ms or each.detected_at_ms for each in listed]])
 
     def _takes_push(self, episode: Episode, alert: alert_pb2.Alert) -> bool:
-        """Returns whether a new or more severe alert is pushed, and remembers it if so."""
+        """Returns whether a new or more severe alert is pushed."""
         timeline_id, student_id, app_name, group = episode.key
         confidence = beside_usual(alert.confidence, alert.base_rate)
         is_due = is_pushed(alert.severity, confidence)
@@ -238,13 +238,13 @@ class EpisodeAlerts:
                 timeline_id, app_name
             ):
                 return False
-            return is_due and self._limits.take_push(episode.key, alert.severity, PUSH_GAP_MS)
+            return is_due and self._limits.take_push(alert, PUSH_GAP_MS)
         if self._model.severity(timeline_id, (student_id, app_name)) >= MEDIUM:
             return True
         return is_due and (
             confidence >= MEDIUM_PUSH_CONFIDENCE
             or group == HELP_GROUP
-            or self._limits.take_push(episode.key, alert.severity)
+            or self._limits.take_push(alert)
         )
 
     def push_if_due(self, episode: Episode) -> None:

@@ -19,7 +19,7 @@ from gaia_grpc.state.alerts.episode_store import Episode
 from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.detector.error_patterns import ERRORS_GROUP, Finding
 from gaia_grpc.state.detector.failing import NewTrouble, Verdict
-from gaia_grpc.state.detector.patterns import ANSWERS_GROUP, GROUPS, MIXED_STRUGGLE
+from gaia_grpc.state.detector.patterns import GROUPS, MIXED_STRUGGLE
 from gaia_grpc.state.detector.severity import LOW, MEDIUM
 from gaia_grpc.state.windows.student_window import StudentWindow
 from gaia_grpc.state.windows.timelines import Key, Timeline
@@ -91,12 +91,6 @@ class Listing:
     def is_dismissed(self, timeline_id: str, key: Key, time_ms: int) -> bool:
         """Returns whether a teacher has closed an alert since the answer of this time."""
         return any(each.closed_ms >= time_ms for each in self._dismissed(timeline_id, key))
-
-    def outweighs_run(self, window: StudentWindow, now_ms: int) -> bool:
-        """Returns whether right answers outweigh a quick run of wrong written ones."""
-        return self._model.weighs(window.timeline_id, window.key[1]) and self._model.rule.judge(
-            window, now_ms
-        ).outweighs(ANSWERS_GROUP)
 
     def outweighed(
         self, timeline_id: str, key: Key, window: StudentWindow, now_ms: int

@@ -31,6 +31,8 @@ from gaia_grpc.state.schools.classrooms import ClassroomTable
 
 ALERT_TIMER: Final = "alert_care"
 PUSH_TIMER: Final = "alert_push"
+ON_THE_WAY_MS: Final = 300_000
+"""An alert may end by itself while the teacher is on the way. A visit this soon after it counts."""
 SAME_MUTE_MS: Final = 1_000
 """A board acts on a student's alerts one by one, which must not mute each of them anew."""
 
@@ -91,6 +93,8 @@ class AlertNotifier:
         push_wait = self._reserve_push(alert)
         if push_wait == NO_PUSH:
             _mark_pushed(alert, self._store.clock_ms(alert.timeline_id))
+            if change != alert_pb2.ALERT_CHANGE_ESCALATED:
+                self._count_push(alert)
         self._store.emit(record, alert, change, pushed=push_wait == NO_PUSH, push_wait=push_wait)
 
     def lower(self, record: AlertRecord, alert: alert_pb2.Alert, peak: int) -> None:
@@ -122,36 +126,44 @@ class AlertNotifier:
     def note_action(
         self, record: AlertRecord, alert: alert_pb2.Alert, teacher_id: str, change: Change
     ) -> None:
-        """Stores a change that acknowledges an alert unless it has ended, and mutes its student."""
-        until_ms = self._store.clock_ms(alert.timeline_id) + self._mute_ms
+        """Stores a change that acknowledges an alert unless it has ended, and mutes its student.
+
+        An acknowledgement only mutes her while she has an open alert, since nobody may come.
+        """
+        now_ms = self._store.clock_ms(alert.timeline_id)
+        until_ms = now_ms + self._mute_ms
         if record.is_open:
             alert.state = alert_pb2.ALERT_STATE_ACKNOWLEDGED
             alert.acknowledged_by = teacher_id
             alert.muted_until_ms = until_ms
         self._store.emit(record, alert, change)
-        self._mute_student(alert, until_ms)
+        if not record.is_open and now_ms - alert.resolved_at_ms > ON_THE_WAY_MS:
+            return  # a note about the past
+        if change == alert_pb2.ALERT_CHANGE_INTERVENTION:
+            self._limits.keep_mute(alert, until_ms)
+        self._mute_others(alert, until_ms, is_snooze=False)
 
     def snooze(self, record: AlertRecord, length_ms: int) -> alert_pb2.Alert:
         """Mutes an alert for a time. If it is still open then, it is pushed again."""
         alert = record.message()
         alert.muted_until_ms = self._store.clock_ms(alert.timeline_id) + length_ms
-        wanted = (alert.pushed or record.push_wait != NO_PUSH) and not self._is_unlisted(alert)
-        self._store.emit(
-            record,
-            alert,
-            alert_pb2.ALERT_CHANGE_SNOOZED,
-            push_wait=MUTED if wanted else NO_PUSH,
-        )
-        self._mute_student(alert, alert.muted_until_ms)
+        self._store_mute(record, alert, pushes_again=True)
+        self._limits.keep_mute(alert, alert.muted_until_ms)
+        self._mute_others(alert, alert.muted_until_ms, is_snooze=True)
         return alert
 
-    def _mute_student(self, alert: alert_pb2.Alert, until_ms: int) -> None:
-        self._limits.keep_mute(alert, until_ms)
+    def _store_mute(
+        self, record: AlertRecord, alert: alert_pb2.Alert, *, pushes_again: bool
+    ) -> None:
+        wanted = (pushes_again and alert.pushed) or record.push_wait != NO_PUSH
+        push_wait = MUTED if wanted and not self._is_unlisted(alert) else NO_PUSH
+        self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_SNOOZED, push_wait=push_wait)
+
+    def _mute_others(self, alert: alert_pb2.Alert, until_ms: int, *, is_snooze: bool) -> None:
         for record, other in self._limits.others(alert):
             if abs(other.muted_until_ms - until_ms) > SAME_MUTE_MS:
                 other.muted_until_ms = until_ms
-                push_wait = NO_PUSH if record.push_wait == NO_PUSH else MUTED
-                self._store.emit(record, other, alert_pb2.ALERT_CHANGE_SNOOZED, push_wait=push_wait)
+                self._store_mute(record, other, pushes_again=is_snooze)
 
     def end_mute(self, alert: alert_pb2.Alert) -> None:
         """Ends a student's mute after one of her alerts was closed. Her open alerts keep it."""
@@ -177,7 +189,15 @@ class AlertNotifier:
 
     def _push(self, record: AlertRecord, alert: alert_pb2.Alert) -> None:
         _mark_pushed(alert, self._store.clock_ms(alert.timeline_id))
+        self._count_push(alert)
         self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_PUSHED, pushed=True)
+
+    def _count_push(self, alert: alert_pb2.Alert) -> None:
+        """Counts a push for its student. It replaces those that wait and are no more severe."""
+        self._limits.note_push(alert)
+        for record, other in self._limits.others(alert):
+            if record.push_wait != NO_PUSH and record.severity <= alert.severity:
+                self._store.hold_push(record, other, NO_PUSH)
 
     def _push_due(self, timeline_id: str, key: int | str, now_ms: int) -> None:
         owner: Owner = (timeline_id, str(key))
@@ -199,9 +219,15 @@ class AlertNotifier:
             alert.state = alert_pb2.ALERT_STATE_ESCALATED
             alert.escalated_to = self._next_teacher(alert)
             alert.escalated_at_ms = escalate_ms
-            self.emit(record, alert, alert_pb2.ALERT_CHANGE_ESCALATED, notify=True)
+            notify = not self._was_escalated(alert)
+            self.emit(record, alert, alert_pb2.ALERT_CHANGE_ESCALATED, notify=notify)
         elif record.push_wait == MUTED and alert.muted_until_ms <= now_ms:
             self._push_after_mute(record, alert)
+
+    def _was_escalated(self, alert: alert_pb2.Alert) -> bool:
+        """Returns whether another alert has called a second teacher during this listing."""
+        others = self._limits.others(alert)
+        return any(other.escalated_at_ms > alert.listed_at_ms for _, other in others)
 
     def _push_after_mute(self, record: AlertRecord, alert: alert_pb2.Alert) -> None:
         """Pushes the most severe of a student's alerts that have waited for the end of her mute."""

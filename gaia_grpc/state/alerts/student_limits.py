@@ -11,7 +11,7 @@ from typing import Final
 
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.alerts.episode_store import EpisodeKey, Episodes
+from gaia_grpc.state.alerts.episode_store import Episodes
 from gaia_grpc.state.alerts.record import AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore
 from gaia_grpc.state.base.commands import APP_LEVEL, LISTINGS_LEVEL
@@ -59,39 +59,49 @@ class StudentLimits:
 
     # --- pushes
 
-    def take_push(self, episode_key: EpisodeKey, severity: int, gap_ms: int = 0) -> bool:
-        """Returns whether a pattern may push now, and remembers it (from feature level 12 on).
+    def take_push(self, alert: alert_pb2.Alert, gap_ms: int = 0) -> bool:
+        """Returns whether a pattern may push now (from feature level 12 on).
 
         A burst of errors is normal in a fast app. So the next push needs more: an hour, a higher
         severity, or the model's agreement. A higher severity needs `gap_ms` since the last push.
+        Below level 30 the push counts at once, even if it has to wait and is never sent.
         """
-        timeline_id, student_id, app_name, _ = episode_key
-        timeline = self._timelines.get(timeline_id)
-        window = self._window(timeline_id, (student_id, app_name))
+        timeline, window = self._timelines.get(alert.timeline_id), self._window_of(alert)
         if timeline is None or window is None or self._context.feature_level < APP_LEVEL:
             return True
-        own = self._changing(window)
-        now_ms, windows = timeline.clock_ms, [window]
-        if self._context.feature_level >= LISTINGS_LEVEL:
-            now_ms = self._store.clock_ms(timeline_id)
-            windows = timeline.windows_in(window.classroom_id, student_id)
+        if not self.is_shared(alert):
+            is_allowed = self._allows(self._changing(window), alert, timeline.clock_ms, gap_ms)
+            if is_allowed:
+                self._changing(window).pushed = (timeline.clock_ms, alert.severity)
+            return is_allowed
+        now_ms = self._store.clock_ms(alert.timeline_id)
+        levels = [each.level for each in self._windows(alert) if each.level is not None]
+        return all(self._allows(each, alert, now_ms, gap_ms) for each in levels) and not any(
+            record.push_wait and record.severity >= alert.severity
+            for record, _ in self.others(alert)
+        )
+
+    def _allows(self, level: Level, alert: alert_pb2.Alert, now_ms: int, gap_ms: int) -> bool:
+        if not level.pushed:
+            return True
+        pushed_ms, pushed_severity = level.pushed
+        since_ms = now_ms - pushed_ms
+        is_higher = alert.severity > pushed_severity and (not gap_ms or since_ms >= gap_ms)
         again_ms = self._context.settings.milliseconds("alert.push_again_after")
-        for each in windows:
-            if each.level is not None and each.level.pushed:
-                pushed_ms, pushed_severity = each.level.pushed
-                since_ms = now_ms - pushed_ms
-                is_higher = severity > pushed_severity and (not gap_ms or since_ms >= gap_ms)
-                if since_ms < again_ms and not is_higher:
-                    return False
-        own.pushed = (now_ms, severity)
-        return True
+        return is_higher or since_ms >= again_ms
+
+    def note_push(self, alert: alert_pb2.Alert) -> None:
+        """Counts a push that is sent now."""
+        if self.is_shared(alert) and (window := self._window_of(alert)) is not None:
+            now_ms = self._store.clock_ms(alert.timeline_id)
+            self._changing(window).pushed = (now_ms, alert.severity)
 
     # --- the mute
 
     def muted_until_ms(self, alert: alert_pb2.Alert) -> int:
         """Returns the end of the mute of an alert's student; 0 if she is not muted."""
         ends = [each.level.muted_until_ms for each in self._windows(alert) if each.level]
-        # A window is dropped after a long silence, while its alert may still be open.
+        # An acknowledgement is only in her open alerts.
         ends += [other.muted_until_ms for _, other in self.others(alert)]
         until_ms = max(ends, default=0)
         return until_ms if until_ms > self._store.clock_ms(alert.timeline_id) else 0
@@ -102,15 +112,30 @@ class StudentLimits:
             if until_ms or (window.level is not None and window.level.muted_until_ms):
                 self._changing(window).muted_until_ms = until_ms
 
+    # --- both
+
     def forget(self, timeline_id: str, key: Key) -> None:
         """Lets patterns push at once, because the student has other teachers now."""
-        window = self._window(timeline_id, key)
-        if window is not None and window.level is not None:
-            window.level.pushed, window.level.muted_until_ms = (), 0
+        if (window := self._window(timeline_id, key)) is not None:
+            self._clear(window)
+
+    def end_lesson(self, classroom_id: str, student_id: str) -> None:
+        """Lets a student begin the next lesson without the limit and the mute of this one."""
+        if self._context.feature_level >= LISTINGS_LEVEL:
+            for window in self._timelines.live.windows_in(classroom_id, student_id):
+                self._clear(window)
+
+    def _clear(self, window: StudentWindow) -> None:
+        if window.level is not None:
+            level = self._changing(window)
+            level.pushed, level.muted_until_ms = (), 0
 
     def _window(self, timeline_id: str, key: Key) -> StudentWindow | None:
         timeline = self._timelines.get(timeline_id)
         return None if timeline is None else timeline.windows.get(key)
+
+    def _window_of(self, alert: alert_pb2.Alert) -> StudentWindow | None:
+        return self._window(alert.timeline_id, (alert.student_id, alert.app_name))
 
     def _windows(self, alert: alert_pb2.Alert) -> list[StudentWindow]:
         timeline = self._timelines.get(alert.timeline_id)

@@ -4,8 +4,8 @@ Written answers come minutes apart, so the patterns of errors, which look at a m
 answers/ finds the run. Its alert ends with a right answer, with a correction, or when the run is
 too old. A quiet time follows only if a teacher closed it or its time ran out.
 
-From level 30 on, choices and numbers make no run, and a run that is quick enough for a pattern is
-weighed like one (listing.py).
+From level 30 on, where answers are weighed (listing.py), a run that the patterns see is left to
+them. Right answers outweigh a slower run, unless it consists of texts.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from gaia_grpc.state.alerts.model import ModelSeverities
 from gaia_grpc.state.base.commands import LISTINGS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.error_patterns import Finding
+from gaia_grpc.state.detector.features import WINDOW_MS
 from gaia_grpc.state.detector.patterns import ANSWERS_GROUP, WRONG_ANSWERS
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
@@ -34,6 +35,8 @@ class Run(NamedTuple):
     last_ms: int
     """Times of the first and the last hand-in."""
     hold_until_ms: int
+    is_text: bool
+    """Whether none of them is a choice or a number."""
 
 
 class WrongAnswers:
@@ -83,8 +86,13 @@ class WrongAnswers:
             return True
         if self._listing.is_dismissed(LIVE, window.key, run.first_ms):
             return False
+        if not self._model.weighs(LIVE, window.key[1]):
+            return True
         is_quick = run.last_ms - run.first_ms < context.settings.milliseconds("alert.errors_window")
-        return not (is_quick and self._listing.outweighs_run(window, context.now_ms))
+        if is_quick and run.first_ms > context.now_ms - WINDOW_MS:
+            return False
+        verdict = self._model.rule.judge(window, context.now_ms)
+        return run.is_text or not verdict.outweighs(ANSWERS_GROUP)
 
     def _open(self, key: Key, window: StudentWindow, run: Run) -> None:
         alert = alert_pb2.Alert(

@@ -22,7 +22,7 @@ from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.alerts.wrong_answers import Run
 from gaia_grpc.state.answers.record import CHOICE, CORRECT, NUMBER, WRONG, Answer
 from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base.commands import LISTINGS_LEVEL, RECORDS_LEVEL
+from gaia_grpc.state.base.commands import RECORDS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.work import Backlog, Item
 from gaia_grpc.state.detector.error_patterns import EXCESSIVE_ERRORS, REPEATED_ERRORS
@@ -167,26 +167,14 @@ class Effects:
         self._context.work.spent_us += end - first
         length = 0
         for answer in answers[first:end]:
-            if self._counts_for_run(answer, alert.classroom_id, alert.app_name):
+            if (answer.question.classroom_id, answer.app_name) == (
+                alert.classroom_id,
+                alert.app_name,
+            ):
                 length = length + 1 if answer.verdict == WRONG else 0
                 if length == settings.integer("alert.wrong_answers"):
                     return True
         return False
-
-    def _counts_for_run(self, answer: Answer, classroom_id: str, app_name: str) -> bool:
-        """Returns whether an answer makes or breaks a run of wrong answers in an app.
-
-        A wrong choice or number is only an error, as in any other app. A right one ends a run.
-        """
-        if (answer.question.classroom_id, answer.app_name) != (classroom_id, app_name):
-            return False
-        context = self._context
-        return not (
-            answer.verdict == WRONG
-            and answer.question.form.kind in (CHOICE, NUMBER)
-            and context.feature_level >= LISTINGS_LEVEL
-            and context.settings.is_on("alert.weigh_answers")
-        )
 
     def _follow_run(self, classroom_id: str, key: tuple[str, str], withdrawn_ms: int) -> None:
         if withdrawn_ms:
@@ -204,18 +192,20 @@ class Effects:
         settings = self._context.settings
         needed = settings.integer("alert.wrong_answers")
         window_ms = settings.milliseconds("alert.wrong_answers_window")
-        times: list[int] = []
+        run: list[Answer] = []
         most = RUN_ANSWERS if self._context.work.is_bounded else None
         for answer in islice(reversed(self._store.of_student(student_id)), most):
             if answer.submit_ms + window_ms <= self._context.now_ms:
                 break
-            if not self._counts_for_run(answer, classroom_id, app_name):
+            if (answer.question.classroom_id, answer.app_name) != (classroom_id, app_name):
                 continue
             if answer.verdict == CORRECT:
                 break
-            times = [*times, answer.submit_ms] if answer.verdict == WRONG else []
-            if len(times) == needed:
-                return Run(needed, answer.submit_ms, times[0], answer.submit_ms + window_ms)
+            run = [*run, answer] if answer.verdict == WRONG else []
+            if len(run) == needed:
+                first_ms, last_ms = answer.submit_ms, run[0].submit_ms
+                is_text = all(each.question.form.kind not in (CHOICE, NUMBER) for each in run)
+                return Run(needed, first_ms, last_ms, first_ms + window_ms, is_text)
         return None
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.alerts.episode_alerts import is_void
+from gaia_grpc.state.alerts.notification import ON_THE_WAY_MS
 from gaia_grpc.state.detector.severity import MEDIUM
 from gaia_grpc.state.lessons.row import Row, RowAlert
 
@@ -20,24 +21,32 @@ def last_entry(row: Row, number: int) -> RowAlert | None:
 
 
 def lists_again(row: Row, number: int, alert: alert_pb2.Alert, change: int) -> bool:
-    """Returns whether a change begins a listing for which the row has no open entry."""
+    """Returns whether a change begins a listing for which the row has no entry."""
     known = last_entry(row, number)
-    is_raised = change == alert_pb2.ALERT_CHANGE_SEVERITY_RAISED and alert.severity >= MEDIUM
-    return is_raised and (known is None or bool(known.end_ms))
+    if change != alert_pb2.ALERT_CHANGE_SEVERITY_RAISED or alert.severity < MEDIUM:
+        return False
+    return known is None or 0 < known.end_ms <= alert.listed_at_ms
 
 
 def follow_listing(
     row: Row, known: RowAlert, alert: alert_pb2.Alert, change: int, now_ms: int, mute_ms: int
 ) -> None:
     """Updates the newest entry of an alert."""
+    # An action on an alert that has long been low is about something else.
+    is_answer = not known.end_ms or (alert.resolved_at_ms or now_ms) <= known.end_ms + ON_THE_WAY_MS
     if change == alert_pb2.ALERT_CHANGE_INTERVENTION:
-        known.visit_ms = known.visit_ms or now_ms
+        if is_answer and not known.visit_ms:
+            known.visit_ms = now_ms
     elif change == alert_pb2.ALERT_CHANGE_RESOLVED:
-        known.closed_by_teacher = bool(alert.resolved_by)
+        known.closed_by_teacher = is_answer and bool(alert.resolved_by)
         if is_void(alert) and not known.visit_ms:
             row.alerts.remove(known)
         elif not known.end_ms:
             _end(row, known, alert, alert.resolved_at_ms, mute_ms)
+    elif known.end_ms > alert.listed_at_ms and alert.severity >= MEDIUM:
+        # Another alert has kept her listed while this one was low.
+        known.end_ms, known.muted = 0, False
+        known.severity = max(known.severity, alert.severity)
     elif not known.end_ms:
         if known.severity < MEDIUM <= alert.severity:
             # She may have been listed for a while, by another alert.

@@ -17,6 +17,7 @@ from gaia.command.v1 import query_pb2
 from gaia.lesson.v1 import lesson_pb2
 
 from gaia_grpc.state.alerts.interventions import KINDS
+from gaia_grpc.state.alerts.notification import ON_THE_WAY_MS
 from gaia_grpc.state.base import page_tokens
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import invalid
@@ -28,8 +29,6 @@ from gaia_grpc.state.windows.packing import MICRO
 
 PAGE_ROWS: Final = 2_000
 """Rows on a page, some 20 ms. After them the page ends early, with a token."""
-ON_THE_WAY_MS: Final = 300_000
-"""An alert may end by itself while the teacher is on the way. A visit this soon after it counts."""
 FOREVER: Final = 1 << 62
 SEPARATOR: Final = "\n"
 """Separates the parts of a page token; no id can hold it."""

@@ -19,6 +19,7 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from gaia_grpc.common.shift import Shift
 from gaia_grpc.common.task_parts import WAIT_TYPE
 from gaia_grpc.state.access.record import moved_end_ms
+from gaia_grpc.state.base.commands import CANCELLED_DELAY_LEVEL
 from gaia_grpc.state.base.work import AT_ONCE_MS
 from gaia_grpc.state.history import codec as history_codec
 from gaia_grpc.state.history.snapshot import decode_history, encode_history
@@ -30,8 +31,6 @@ from gaia_grpc.state.tasks.waiting_results import NO_ROOM_TYPE
 from gaia_grpc.state.windows import columns
 from gaia_grpc.state.windows.timelines import LIVE
 
-CANCELLED_DELAY_LEVEL: Final = 30
-"""A delay keeps its end also if its task was cancelled, since that can be undone."""
 CANCEL_AND_UNDO: Final = (task_pb2.TASK_EVENT_KIND_CANCELLED, task_pb2.TASK_EVENT_KIND_REQUEUED)
 
 LOG_TIMES: Final[Mapping[str, str]] = {

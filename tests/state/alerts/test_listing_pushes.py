@@ -163,9 +163,10 @@ def test_a_push_that_waits_outlasts_a_new_risk():
     assert lesson.changes(student_id="ana")[-2:] == ["UPDATED", "PUSHED"]
 
 
-def test_the_time_for_which_a_push_waits_does_not_delay_the_next_one():
+@pytest.mark.parametrize(("level", "count"), [(ONE_LISTING_LEVEL, 2), (FEATURE_LEVEL, 1)])
+def test_the_time_until_the_next_push_counts_from_the_sending_from_level_30_on(level, count):
     limits = ("alert.push_budget", "1"), ("alert.push_again_after", "30s")
-    lesson = known_app(*NO_RISK, *NO_PATTERNS, *limits)
+    lesson = known_app(*NO_RISK, *NO_PATTERNS, *limits, level=level)
     for student in ("cem", "ana"):
         answer(lesson, "xxxxx", student=student)
     answer(lesson, "o", every_s=35, student="ben")
@@ -175,7 +176,7 @@ def test_the_time_for_which_a_push_waits_does_not_delay_the_next_one():
     wait(lesson, 5)
     no_need(lesson)
     answer(lesson, "xxxxx")
-    assert pushes(lesson, student_id="ana") == [HIGH, HIGH]
+    assert pushes(lesson, student_id="ana") == [HIGH] * count
 
 
 def test_a_push_that_waits_comes_at_the_end_of_a_snooze():

@@ -16,7 +16,7 @@ def test_a_random_lesson(seed):
     lesson = lesson_with_spells(seed, FEATURE_LEVEL)
     lesson.do(end_lesson={"classroom_id": ROOM})
     lesson.advance(0)
-    known, peaks, listings = {}, {}, 0
+    known, peaks, listings = {}, {}, set()
     for event in events(lesson):
         alert, before = event.alert, known.pop(event.alert.alert_id, alert_pb2.Alert())
         peak = peaks.setdefault(alert.alert_id, 0)
@@ -26,7 +26,7 @@ def test_a_random_lesson(seed):
         peaks[alert.alert_id] = max(peak, alert.severity)
         others = [each for each in known.values() if shares(each, alert)]
         if before.severity < MEDIUM <= alert.severity:
-            listings += 1
+            listings.add((alert.alert_id, alert.listed_at_ms))
             listed = [each.listed_at_ms for each in others if each.severity >= MEDIUM]
             assert alert.listed_at_ms == min(listed, default=alert.listed_at_ms)
             assert alert.listed_at_ms > before.listed_at_ms or listed
@@ -38,7 +38,7 @@ def test_a_random_lesson(seed):
         known[alert.alert_id] = alert
     records = lesson.ask(list_lessons={"classroom_id": ROOM, "with_lone_work": True})
     rows = [row for each in records.list_lessons.lessons for row in each.students]
-    assert sum(entry.stuck for row in rows for entry in row.alerts) == listings > 5
+    assert sum(entry.stuck for row in rows for entry in row.alerts) == len(listings) > 5
     check_frozen(lesson.entries, len(lesson.entries) // 2, lambda: 0)
 
 

@@ -9,12 +9,14 @@ from tests.state.alerts.answering import (
     NO_RISK,
     act,
     answer,
+    events,
     known_app,
     no_need,
     pushes,
     standing,
     wait,
 )
+from tests.state.metrics.lessons import ROOM
 from tests.state.snapshot_checks import check_frozen, restored, whole
 
 MUTE_MS = 300_000
@@ -44,7 +46,7 @@ def test_an_action_on_one_alert_mutes_the_students_others_but_not_her_request(co
     assert mutes(lesson, student="cem") == [0]
 
 
-@pytest.mark.parametrize(("command", "fields"), ACTIONS)
+@pytest.mark.parametrize(("command", "fields"), ACTIONS[1:])
 def test_the_mute_outlasts_its_alert_and_a_restart(command, fields):
     lesson = two_apps(("alert.push_again_after", "0ms"), *NO_PATTERNS)
     answer(lesson, "xxxxx")
@@ -61,11 +63,22 @@ def test_the_mute_outlasts_its_alert_and_a_restart(command, fields):
     assert pushes(lesson) == [HIGH, HIGH]
 
 
-def test_a_visit_mutes_although_its_alert_ended_while_the_teacher_was_on_the_way():
+def test_an_acknowledgement_mutes_no_alert_after_the_last_one_has_ended():
+    lesson = two_apps(*NO_PATTERNS)
+    answer(lesson, "xxxxx")
+    act(lesson, "acknowledge_alert", *standing(lesson))
+    answer(lesson, "o" * 30 + "xxxxx")
+    assert (mutes(lesson), len(lesson.alerts())) == ([0], 2)
+
+
+@pytest.mark.parametrize(("after_ms", "is_muted"), [(300_000, True), (300_001, False)])
+def test_a_visit_mutes_if_its_alert_ended_while_the_teacher_was_on_the_way(after_ms, is_muted):
     lesson = two_apps(*NO_PATTERNS)
     answer(lesson, "xxxxx" + "o" * 30)
-    act(lesson, VISIT[0], *lesson.alerts(), **VISIT[1])
-    until_ms = lesson.now_ms + MUTE_MS
+    (ended,) = lesson.alerts()
+    lesson.advance(ended.resolved_at_ms + after_ms - lesson.now_ms)
+    act(lesson, VISIT[0], ended, **VISIT[1])
+    until_ms = lesson.now_ms + MUTE_MS if is_muted else 0
     answer(lesson, "xxxxx")
     assert mutes(lesson) == [until_ms]
 
@@ -104,7 +117,7 @@ def test_closing_the_last_alert_ends_the_mute(keeps_one):
     lesson = two_apps()
     answer(lesson, "xxx" * keeps_one, app="math")
     answer(lesson, "xxx")
-    act(lesson, "acknowledge_alert", *standing(lesson))
+    act(lesson, VISIT[0], *standing(lesson), **VISIT[1])
     until_ms = lesson.now_ms + MUTE_MS
     no_need(lesson)
     answer(lesson, "xxxxx")
@@ -126,7 +139,7 @@ def test_the_mute_of_a_request_for_help_is_its_own():
 def test_another_classroom_has_neither_the_mute_nor_the_limit(app):
     lesson = two_apps(*NO_PATTERNS)
     answer(lesson, "xxxxx")
-    act(lesson, "acknowledge_alert", *standing(lesson))
+    act(lesson, VISIT[0], *standing(lesson), **VISIT[1])
     answer(lesson, "xxxxx", app=app, classroom_id="6a")
     assert (mutes(lesson, app=app), pushes(lesson, classroom_id="6a")) == ([0], [HIGH])
 
@@ -164,3 +177,56 @@ def test_a_push_that_waits_for_the_budget_also_waits_for_the_mute():
     assert pushes(lesson, student_id="ana") == []
     wait(lesson, 5)
     assert pushes(lesson, student_id="ana") == [HIGH]
+
+
+def test_a_push_that_was_never_sent_does_not_count():
+    lesson = two_apps(("alert.acknowledged_mute", "60s"))
+    answer(lesson, "xxx")
+    act(lesson, VISIT[0], *standing(lesson), **VISIT[1])
+    answer(lesson, "xx" + "o" * 30)
+    wait(lesson, 400)
+    assert pushes(lesson) == []
+    answer(lesson, "xxxxx")
+    assert pushes(lesson) == [HIGH]
+
+
+@pytest.mark.parametrize(("marks", "wanted"), [("xxxxx", [HIGH]), ("x" * 8, [CRITICAL])])
+def test_a_push_that_waits_counts_for_her_other_alerts(marks, wanted):
+    lesson = two_apps(("alert.push_budget", "1"), ("alert.acknowledge_timeout", "0ms"))
+    answer(lesson, "xxxxx", student="cem")
+    answer(lesson, "xxxxx")
+    answer(lesson, marks, app="math")
+    wait(lesson, 250)
+    assert pushes(lesson, student_id="ana") == wanted
+
+
+def test_the_next_lesson_has_neither_the_mute_nor_the_limit():
+    lesson = two_apps(*NO_PATTERNS)
+    answer(lesson, "xxxxx")
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=3_600_000)
+    answer(lesson, "o" * 30)
+    before = len(lesson.entries)
+    assert lesson.do(end_lesson={"classroom_id": ROOM}).lesson_end.ended
+    answer(lesson, "xxxxx", app="math")
+    assert (mutes(lesson, app="math"), pushes(lesson)) == ([0], [HIGH, HIGH])
+    check_frozen(lesson.entries, before, lambda: 0)
+
+
+@pytest.mark.parametrize(("action", "count"), [(ACTIONS[1], 2), (ACTIONS[0], 1)])
+def test_only_a_snooze_of_her_other_alert_repeats_a_students_push(action, count):
+    lesson = two_apps()
+    answer(lesson, "xxxxx")
+    answer(lesson, "xxxxx", app="math")
+    act(lesson, action[0], *standing(lesson, app="math"), **action[1])
+    answer(lesson, "x" * 16, every_s=20)
+    assert pushes(lesson)[:2].count(HIGH) == count
+
+
+def test_a_second_teacher_is_called_once_for_one_listing():
+    lesson = two_apps()
+    answer(lesson, "xxxxx")
+    wait(lesson, 60)
+    answer(lesson, "x" * 8, app="math")
+    wait(lesson, 125)
+    assert [each.pushed for each in events(lesson) if each.alert.escalated_at_ms].count(True) == 1
+    assert lesson.changes().count("ESCALATED") == 2

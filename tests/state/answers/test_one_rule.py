@@ -29,8 +29,8 @@ HALF = {**NUMBER, "references": ["1/2"]}
 class Sets(Quiz):
     """Has an open set of each kind. Each answer goes to a new question."""
 
-    def __init__(self, *settings, **level):
-        super().__init__(*NO_RISK, *settings, **level)
+    def __init__(self, *settings, risk=NO_RISK, **level):
+        super().__init__(*risk, *settings, **level)
         self._used, self._ids = Counter(), {}
         for kind, question in {"choice": CHOICE, "number": HALF, "text": TEXT}.items():
             body = {"classroom_id": ROOM, "title": kind, "questions": [question] * 30}
@@ -40,6 +40,7 @@ class Sets(Quiz):
 
     def give(self, kind, marks, every_s=1, student="ana"):
         """Returns the id of the last answer."""
+        answer_id = ""
         for mark in marks:
             self.advance(every_s * 1_000)
             text, verdict = TEXTS[mark]
@@ -60,19 +61,18 @@ def story(lesson):
     return [(each.change, each.alert.pattern, each.alert.severity, each.pushed) for each in found]
 
 
-@pytest.mark.parametrize("kind", ["choice", "number"])
+@pytest.mark.parametrize("kind", ["choice", "number", "text"])
 @pytest.mark.parametrize(
-    ("marks", "every_s"), [(GUESSER, 1), (FLUENT, 1), ("xxx", 1), ("xxxxxoxx", 40), ("xxx", 90)]
+    ("marks", "every_s"), [(GUESSER, 1), (FLUENT, 1), ("xxx", 1), ("xxxxxoxx", 25)]
 )
-def test_choices_and_numbers_give_the_events_of_metrics(kind, marks, every_s):
+def test_quick_answers_give_the_events_of_metrics(kind, marks, every_s):
     sets, metrics = Sets(), known_app(*NO_RISK, apps=())
     answer(metrics, "o", student="ben")
     sets.give(kind, marks, every_s)
     answer(metrics, marks, every_s)
     for lesson in (sets, metrics):
         wait(lesson, 20)
-    assert story(sets) == story(metrics)
-    assert bool(story(sets)) == (every_s < 90)
+    assert story(sets) == story(metrics) != []
 
 
 @pytest.mark.parametrize("kind", ["number", "text"])
@@ -100,31 +100,51 @@ def test_a_student_is_not_listed_again_right_after_a_visit(kind):
     assert {each.muted_until_ms for each in standing(sets, app="gaia")} == {until_ms}
 
 
-@pytest.mark.parametrize(("every_s", "is_raised"), [(29, False), (30, True)])
-def test_slow_written_answers_raise_their_alert_also_after_many_right_ones(every_s, is_raised):
+@pytest.mark.parametrize(
+    ("kind", "right", "every_s", "is_raised"),
+    [
+        ("text", 0, 29, False),
+        ("text", 15, 30, True),
+        ("number", 4, 30, True),
+        ("number", 5, 30, False),
+        ("choice", 5, 30, False),
+        ("number", 15, 120, True),
+    ],
+)
+def test_a_slow_run_raises_its_alert_unless_right_answers_outweigh_numbers_or_choices(
+    kind, right, every_s, is_raised
+):
     sets = Sets()
-    sets.give("number", "o" * 15)
-    sets.give("text", "xxx", every_s)
+    sets.give("number", "o" * right)
+    sets.give(kind, "xxx", every_s)
     assert ("wrong_answers" in sets.standing()) == is_raised
 
 
-@pytest.mark.parametrize(("between", "wanted"), [("x", ["wrong_answers"]), ("o", [])])
-def test_a_wrong_choice_is_no_part_of_a_written_run_and_a_right_one_ends_it(between, wanted):
-    sets = Sets()
-    sets.give("text", "xx", 120)
-    sets.give("choice", between, 120)
-    assert sets.standing() == []
-    sets.give("text", "x", 120)
-    assert sets.standing() == wanted
+def test_a_quick_run_that_is_marked_too_late_for_the_patterns_raises_its_alert():
+    quiz = Quiz(*NO_RISK)
+    answer(quiz, "o", student="ben", app=APP)
+    ids = [quiz.submit() for _ in range(3)]
+    quiz.advance(300_000)
+    quiz.mark(WRONG, *ids)
+    assert quiz.standing() == ["wrong_answers"]
+
+
+def test_a_slow_student_who_stays_listed_has_one_entry_for_each_alert():
+    sets = Sets(risk=())
+    sets.give("number", "x" * 10, 90)
+    assert sets.changes().count("SEVERITY_RAISED") > 3
+    assert [(each.start_ms, each.end_ms) for each in sets.row().alerts] == [
+        (sets.alerts()[-1].listed_at_ms, 0)
+    ] * len(sets.alerts())
 
 
 @pytest.mark.parametrize(
     "founding", [((), {"level": ONE_LISTING_LEVEL}), ((("alert.weigh_answers", "off"),), {})]
 )
-def test_at_level_29_or_without_the_rule_slow_numbers_raise_wrong_answers(founding):
+def test_at_level_29_or_without_the_rule_a_quick_run_raises_wrong_answers(founding):
     sets = Sets(*founding[0], **founding[1])
-    sets.give("number", "xxx", 90)
-    assert sets.standing() == ["wrong_answers"]
+    sets.give("number", "o" * 9 + "xxx")
+    assert "wrong_answers" in sets.standing()
 
 
 def test_after_closing_wrong_answers_only_later_answers_list_the_student():

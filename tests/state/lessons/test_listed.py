@@ -205,3 +205,14 @@ def test_the_spells_of_a_student_are_limited_like_her_alerts(monkeypatch):
         recover(lesson)
     (record,) = lesson.ask(list_lessons={"classroom_id": ROOM}).list_lessons.lessons
     assert (len(row(lesson).alerts), record.incomplete) == (2, True)
+
+
+@pytest.mark.parametrize("action", [visit, no_need])
+@pytest.mark.parametrize(("minutes", "is_answered"), [(4, True), (6, False)])
+def test_an_action_on_a_low_alert_answers_only_a_recent_spell(action, minutes, is_answered):
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    recover(lesson)
+    answer(lesson, "oooox" * 4 * minutes, every_s=3)
+    action(lesson)
+    assert [each.unanswered for each in row(lesson).alerts] == [not is_answered]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.state.spanning.restamping import CANCELLED_DELAY_LEVEL
+from gaia_grpc.state.base.commands import CANCELLED_DELAY_LEVEL
 from tests.state.tasks.flows import FlowLog, bulk
 
 DAY_MS = 86_400_000
