@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 import sys
+import uuid
 from collections.abc import Sequence
 from functools import partial
 from operator import attrgetter
@@ -303,10 +304,18 @@ def send_signal(
     value: Annotated[
         str, typer.Option(metavar="JSON", help="""The value, such as true or '{"mark": 2}'.""")
     ],
+    mailbox: Annotated[
+        bool, typer.Option("--mailbox", help="NAME is a mailbox: append the value as a message.")
+    ] = False,
+    message_id: Annotated[
+        str, typer.Option(metavar="ID", help="A mailbox takes each id once. Default: a new one.")
+    ] = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """Send a signal to a flow, also before it waits. The first value stays."""
+    """Send a signal or message to a flow, also before it waits. A signal's first value stays."""
+    if message_id and not mailbox:
+        raise ConfigError("--message-id needs --mailbox")
     try:  # a value that the flow can't read would fail it, and can't be replaced
         json.loads(value.encode())
     except (ValueError, RecursionError) as error:
@@ -314,12 +323,17 @@ def send_signal(
         raise ConfigError(f"--value is not JSON ({error}); {hint}") from error
     # Peers compare bytes, and the SDK sends no spaces. Encoding it again would round numbers.
     encoded = re.sub(r'("(?:[^"\\]++|\\.?)*+"?)|\s', r"\1", value).encode()
-    request = task_pb2.SendSignalRequest(task_id=task_id, signal=name, value=encoded)
+    request = task_pb2.SendSignalRequest(task_id=task_id, value=encoded)
+    if mailbox:
+        request.mailbox, request.message_id = name, message_id or uuid.uuid4().hex
+        what = f"the message {request.message_id} in {name}"
+    else:
+        request.signal, what = name, f"the signal {name}"
     answer = ask(cluster, lambda peer: peer.tasks.SendSignal, request)
     if json_output:
         print_json(answer)
     else:
-        print(f"{task_id} {'already had' if answer.existing else 'has'} the signal {name}")
+        print(f"{task_id} {'already had' if answer.existing else 'has'} {what}")
 
 
 @app.command("wait")

@@ -113,6 +113,16 @@ def test_a_wait_is_shown_until_its_signal_is_sent(gaia, cluster3, tasks):
     assert "until" not in gaia("tasks", "get", flow)[1]
 
 
+def test_a_message_is_sent_once_for_each_id_and_shown_as_unread(gaia, tasks):
+    flow = tasks.enqueue("chat", delay=600).task_id
+    send = ("tasks", "signal", flow, "inbox", "--value", '"yes"')
+    assert "--message-id needs --mailbox" in gaia(*send, "--message-id", "m1")[2]
+    outputs = [gaia(*send, "--mailbox", "--message-id", "m1")[1] for _ in range(2)]
+    assert outputs == [f"{flow} {at} the message m1 in inbox\n" for at in ("has", "already had")]
+    assert gaia(*send, "--mailbox")[0] == 0
+    assert "unread messages 2" in " ".join(gaia("tasks", "get", flow)[1].split())
+
+
 def test_a_signal_is_sent_as_compact_json(gaia, tasks):
     flow = tasks.enqueue("signalled", delay=600).task_id
     value = '{"text": "a \\" b",\n "points": [1.10, 2]} '

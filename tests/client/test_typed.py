@@ -44,7 +44,10 @@ class Essay(pydantic.BaseModel):
 
 
 def test_the_public_names_are_pinned():
-    assert gaia_grpc.app.__all__ == ["App", "Signal", "Task", "TaskHandle", "sleep", "step"]
+    assert gaia_grpc.app.__all__ == [
+        *("After", "App", "Mailbox", "OpenWait", "Signal", "Task", "TaskHandle", "TaskStatus"),
+        *("sleep", "step"),
+    ]
 
 
 @pytest.mark.parametrize(

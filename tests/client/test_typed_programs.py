@@ -9,10 +9,10 @@ from contextlib import suppress
 import pytest
 from gaia.task.v1.task_pb2 import Task
 
-from gaia_grpc.app import App, Signal, sleep, step
+from gaia_grpc.app import App, Mailbox, Signal, sleep, step
 from gaia_grpc.client._typed._function import TaskFunction
-from gaia_grpc.client._typed._local import LocalClaim
-from gaia_grpc.client.jobs import Fail, Job, Release, current
+from gaia_grpc.client._typed._local import LocalClaim, advance_clock
+from gaia_grpc.client.jobs import Fail, Job, Release, _Suspend, current
 from tests.support.quick_run import few
 from tests.support.random_programs import ALL_LEAVES, LEAVES, Program
 from tests.support.virtual_time import in_virtual_time
@@ -52,7 +52,7 @@ class Flow:
     def __init__(self, seed, leaves=LEAVES):
         self._leaves = leaves
         self._seed, self._draw = seed, random.Random(seed)
-        self._store = {"checkpoint": b"", "signals": {}}
+        self._store = {"checkpoint": b"", "signals": {}, "messages": {}}
         self.failed_attempts, self._is_failing = 0, False
         self.directions, self.changes_order = {}, False
         """The order of the arguments of each map, which a run may reverse."""
@@ -66,7 +66,11 @@ class Flow:
         async def observed_step(name, function, *arguments):
             seen = list(program.seen)
             is_new = f'"{name}"'.encode() not in self._store["checkpoint"]
-            value = await step(name, function, *arguments)
+            try:
+                value = await step(name, function, *arguments)
+            except ConnectionError:  # it may be a stored one, from beside an earlier failure
+                self._is_failing = True
+                raise
             # An inner step may begin during a stop, when what the function sees no longer counts.
             if is_new and "/" not in name:
                 self.orders.append(seen)
@@ -74,10 +78,17 @@ class Flow:
 
         async def signal(name):
             if value := program.sent_value(name):
-                self._store["signals"][name] = json.dumps(value).encode()
+                self._store["signals"][name] = 0, json.dumps(value).encode()
             with suppress(TimeoutError):
                 return await Signal(name, str).wait(timeout=100)
 
+        async def next_message(name, _):
+            while True:
+                with suppress(TimeoutError):
+                    return await Mailbox(name, str).next(timeout=40)
+
+        program.sleep_long = lambda name: sleep(name, 30 * 86_400)
+        program.next_message = next_message
         program.step, program.map = observed_step, shout.map
         program.sleep, program.signal = sleep, signal
         program.is_unavailable, program.hang = self._is_unavailable, time_out
@@ -103,7 +114,21 @@ class Flow:
         if key in self._finished:
             self.repeated.append(key)
 
+    async def _plan_messages(self):
+        plain = Program(self._seed, leaves=self._leaves)
+
+        async def next_message(name, index):
+            message = plain.sent_messages(name)[index]
+            sent = 50_000 * index, json.dumps(message).encode()
+            self._store["messages"].setdefault(name, []).append(sent)
+            return message
+
+        plain.next_message = next_message
+        await plain.run()
+
     async def finish(self, interruptions):
+        if "mailbox" in self._leaves:
+            await self._plan_messages()
         handler = TaskFunction("flow", self._function, is_flow=True).handler
         for _ in range(100):
             claim = SlowClaim(self._store, self._draw)
@@ -113,6 +138,8 @@ class Flow:
             if not run.done():
                 interruptions -= 1
                 await self._interrupt(claim, run)
+            elif not run.cancelled() and isinstance(run.exception(), _Suspend):
+                advance_clock(self._store)
             try:
                 with suppress(Release, asyncio.CancelledError):
                     return json.loads(await run)

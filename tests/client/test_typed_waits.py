@@ -7,7 +7,7 @@ from typing import Annotated
 import pytest
 from pydantic import Field
 
-from gaia_grpc.app import App, Signal, sleep, step
+from gaia_grpc.app import After, App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Fail, Retry
 from gaia_grpc.client._typed import _open_waits
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
@@ -67,7 +67,12 @@ async def test_local_supplies_signals_and_lets_other_waits_time_out(signals, res
         (lambda: sleep("long", 366 * DAY), "365 days"),
         (lambda: sleep("a", 1, unless="verdict"), "must be a Signal"),
         (lambda: step("a", sleep, "b", 1), "outside its steps"),
-        (lambda: chain(*[lambda: sleep("a", 1)] * 2), "used twice"),
+        (lambda: chain(*[lambda: sleep("a", 1)] * 2), "used twice$"),
+        (
+            lambda: asyncio.gather(*[verdict.wait(timeout=1) for _ in "ab"]),
+            "twice.*unless=.*Mailbox",
+        ),
+        (lambda: step("a", lambda: Mailbox("inbox", str).next(timeout=1)), "outside its steps"),
     ],
 )
 async def test_a_wrong_wait_fails_the_flow(body, text):
@@ -121,9 +126,20 @@ def two_maps():
     return chain(lambda: child.map("a", [None]), lambda: child.map("b", [None]))
 
 
-async def test_a_race_whose_loser_began_late_is_refused():
-    with pytest.raises(Fail, match=r"'b' has lost a race against 'timer//sleep'.*child flow"):
-        await attempt(lambda: race(timer=sleep("timer", DAY), work=two_maps()))
+async def test_no_map_beside_a_sleep_holds_another_back(caplog):
+    def body():
+        slow = child.map("slow", [None], delay=2 * DAY)
+        return race(timer=sleep("timer", DAY), work=two_maps(), slow=slow)
+
+    assert (await attempt(body), caplog.messages) == (["work"], [])
+
+
+async def test_a_sleep_that_another_map_has_held_back_may_not_lose():
+    def late():
+        return chain(lambda: child.map("a", [None]), lambda: sleep("short", 1))
+
+    with pytest.raises(Fail, match=r"'short//sleep' has lost a race against 'c'.*child flow"):
+        await attempt(lambda: race(late=late(), other=child.map("c", [None], delay=9)))
 
 
 @pytest.mark.parametrize("options", [{}, {"delay": 9}])
@@ -132,24 +148,66 @@ async def test_such_a_race_between_maps_only_warns(caplog, options):
     assert "'b' has lost a race against 'c'" in caplog.text
 
 
-async def test_branches_that_do_not_race_may_begin_late():
+async def test_gather_returns_a_sleep_and_maps():
     assert await attempt(lambda: asyncio.gather(sleep("timer", DAY), two_maps())) == [True, None]
 
 
-@in_virtual_time
-async def test_a_reminder_that_a_long_wait_has_held_back_is_refused():
+@pytest.mark.parametrize(
+    ("days", "mails"), [(0.5, []), (1.5, [0]), (2.5, [0, 1]), (3, [0, 1, "late"])]
+)
+async def test_reminders_go_out_until_the_verdict_comes(days, mails):
+    sent = []
+
     async def remind():
-        await sleep("first-day", DAY)
-        await step("remind", asyncio.sleep, 1)
+        for day in range(2):
+            await sleep(f"day-{day}", DAY)
+            await asyncio.gather(step(f"remind-{day}", sent.append, day))
 
     async def body():
-        reminder = asyncio.create_task(remind())
-        await sleep("three-days", 3 * DAY, unless=verdict)
-        reminder.cancel()
+        reminders = asyncio.create_task(remind())
+        try:
+            return await verdict.wait(timeout=3 * DAY)
+        except TimeoutError:
+            sent.append("late")
+        reminders.cancel()
 
-    with pytest.raises(Fail, match=r"'remind' has lost a race against 'three-days.*unless="):
-        await attempt(body)
-    await attempt(body, signals={verdict: "good"})
+    result = await attempt(body, signals={verdict: After(days * DAY, "good")})
+    assert (result, sent) == (None if "late" in mails else "good", mails)
+
+
+@pytest.mark.parametrize(("days", "winner"), [(1, "verdict"), (3, "withdrawn")])
+async def test_the_earlier_of_two_signals_wins(days, winner):
+    withdrawn = Signal("withdrawn", None)
+
+    def body():
+        return race(**{each.name: each.wait(timeout=9 * DAY) for each in (verdict, withdrawn)})
+
+    signals = {verdict: After(days * DAY, "good"), withdrawn: After(2 * DAY, None)}
+    assert await attempt(body, signals=signals) == [winner]
+
+
+async def test_a_signal_after_its_timeout_ends_no_sleep():
+    async def body():
+        with pytest.raises(TimeoutError):
+            await verdict.wait(timeout=DAY)
+        return [await sleep("later", 9 * DAY, unless=verdict)]
+
+    assert await attempt(body, signals={verdict: After(2 * DAY, "good")}) == [True]
+
+
+@pytest.mark.parametrize(("days", "result"), [(2.5, ["good"]), (3.5, ["timer"]), (0, ["good"])])
+async def test_a_child_flow_gets_the_signals_and_takes_its_time(days, result):
+    @App().flow("inner")
+    async def inner(_: None) -> str | None:
+        return await verdict.wait(timeout=3 * DAY)
+
+    async def body():
+        await sleep("first", DAY)
+        work = asyncio.create_task(inner.map("inner", [None]))
+        winners = await race(work=asyncio.wait([work]), timer=sleep("timer", 2 * DAY))
+        return work.result() if winners == ["work"] else winners
+
+    assert await attempt(body, signals={verdict: After(days * DAY, "good")}) == result
 
 
 @pytest.mark.parametrize(
@@ -161,17 +219,16 @@ async def test_a_reminder_that_a_long_wait_has_held_back_is_refused():
 )
 @pytest.mark.parametrize("first_s", [0.5, 5])
 @in_virtual_time
-async def test_a_branch_that_loses_after_a_late_start_is_refused(other, first_s):
-    def late():
+async def test_a_branch_continues_as_soon_as_its_sleep_has_ended(other, first_s):
+    def early():
         steps = [lambda at=at: step(str(at), asyncio.sleep, at) for at in (first_s, 10)]
         return chain(lambda: sleep("short", 1), *steps)
 
-    with pytest.raises(Fail, match="began late"):
-        await attempt(lambda: race(late=late(), other=other()))
+    assert await attempt(lambda: race(early=early(), other=other())) == ["early"]
 
 
 @in_virtual_time
-async def test_calls_that_began_equally_late_may_race():
+async def test_a_branch_may_race_beside_a_longer_sleep():
     async def branch():
         await sleep("short", 1)
         return await race(sleep=sleep("timer", DAY), step=step("work", asyncio.sleep, 1))

@@ -40,7 +40,7 @@ MUTANTS = (
     _mutant(
         "a parent resumes after its first child",
         "dependencies",
-        "and not self._store.children.open_of(task.number)",
+        "and not self._store.children.must_wait(task)",
         "and True",
         "test_children.py::test_a_parent_resumes_when_its_last_child_has_finished_in_any_way",
     ),

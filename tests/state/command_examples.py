@@ -50,6 +50,10 @@ def signals():
     log.do(cancel_child_tasks=log.held(flow, idempotency_keys=["0"]))
     log.do(add_wait=log.held(flow, signal="verdict", duration_ms=9_000))
     log.do(send_signal={"task_id": flow.task_id, "signal": "verdict", "value": b"1"})
+    log.do(add_wait=log.held(flow, mailbox="chat", read_count=1, wait_index=2, duration_ms=9_000))
+    log.do(
+        send_signal={"task_id": flow.task_id, "mailbox": "chat", "message_id": "m", "value": b"1"}
+    )
     return log
 
 

@@ -8,9 +8,11 @@ import random
 
 TIMEOUT_S = 3
 LEAVES = ("call", "fallback", "retried", "hanging", "in_time", "pause", "group", "race", "map")
-WAITS = ("map", "sleep", "signal", "ordered", "deadline")
+CONVERSATIONS = ("race_of_waits", "reminders", "mailbox")
+"""These need feature level 30."""
+WAITS = ("map", "sleep", "signal", "ordered", "deadline", *CONVERSATIONS)
 """These don't work inside a step."""
-ALL_LEAVES = (*LEAVES, "sleep", "signal", "ordered", "flaky")
+ALL_LEAVES = (*LEAVES, "sleep", "signal", "ordered", "flaky", *CONVERSATIONS)
 BRANCHES = ("sequence", "gathered", "gathered", "as_completed", "nested")
 
 
@@ -43,6 +45,18 @@ class Program:
 
     def sent_value(self, name):
         return self._draw("signal", name).choice([None, name])
+
+    async def sleep_long(self, name):
+        """Outlasts all other parts."""
+        await asyncio.Event().wait()
+
+    async def next_message(self, name, index):
+        return self.sent_messages(name)[index]
+
+    def sent_messages(self, name):
+        """Values repeat, which is no repeated request."""
+        draw = self._draw("messages", name)
+        return draw.choices(["yes", "no"], k=draw.randint(1, 3))
 
     def is_unavailable(self, key):
         """Whether this call fails. The program does not catch that, so its attempt ends."""
@@ -141,6 +155,34 @@ class Program:
 
     async def _deadline(self, path):
         return await self._first_of(self._call(f"{path}-slow", "hangs"), self._sleep(path))
+
+    async def _race_of_waits(self, path):
+        async def winner():
+            kinds = self._draw("waits", path).choices(["sleep", "signal", "map", "mailbox"], k=2)
+            return [await getattr(self, f"_{at}")(f"{path}-{n}") for n, at in enumerate(kinds)]
+
+        return await self._first_of(self.sleep_long(f"{path}-long"), winner())
+
+    async def _reminders(self, path):
+        """The end of a loop in the background ends the wait of the main branch."""
+        is_done, results = asyncio.Event(), []
+
+        async def remind():
+            for number in range(2):
+                results.append(await self._sleep(f"{path}-day-{number}"))
+                results.append(await self._call(f"{path}-mail-{number}"))
+            is_done.set()
+
+        async with asyncio.TaskGroup() as group:
+            group.create_task(remind())
+            await self._first_of(self.sleep_long(f"{path}-long"), is_done.wait())
+        return results
+
+    async def _mailbox(self, path):
+        results = []
+        for index in range(len(self.sent_messages(path))):
+            results += [await self.next_message(path, index), await self._call(f"{path}-{index}")]
+        return results
 
     async def _first_of(self, *calls):
         tasks = [asyncio.create_task(each) for each in calls]

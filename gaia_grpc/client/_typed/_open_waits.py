@@ -31,6 +31,8 @@ class OpenWaits:
         self.function: object = None
         """The coroutine of the flow's function."""
         self._groups: dict[Call, str] = {}
+        self._delayed: _Suspend | None = None
+        """That of a call whose children had no room. No other wait may outlast its delay."""
         self._has_timed_wait = asyncio.Event()
         self._checking, self._watches = asyncio.Lock(), asyncio.Semaphore(MAX_WATCHES)
         self._watchers: dict[Call, asyncio.Task[None]] = {}
@@ -39,6 +41,8 @@ class OpenWaits:
     async def wait_or_suspend(self, call: Call, group: str, suspend: _Suspend) -> None:
         """Returns once the children have finished. Ends the run once no step is in flight."""
         ending, self._groups[call] = self._ending, group
+        if suspend.delay_s:
+            self._delayed = suspend
         if call.is_timed:
             self._has_timed_wait.set()
         self._watchers[call] = asyncio.create_task(self._watch(group))
@@ -47,7 +51,7 @@ class OpenWaits:
             while not await ending.wait_until_idle_or_added(call):
                 refusal = await self._timer_refusal()
                 if ending.is_idle or ending.is_over:
-                    await ending.cancel_idle_function(refusal or suspend)
+                    await ending.cancel_idle_function(refusal or self._delayed or suspend)
         finally:
             self._watchers.pop(call).cancel()
             del self._groups[call]

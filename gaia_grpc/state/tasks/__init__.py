@@ -18,6 +18,7 @@
     children.py          the children of each task
     child_outcomes.py    which failed children a flow has used, and which are requeued with it
     signals.py           sleeps and signals: children that the cluster completes
+    mailboxes.py         finds the signals that are messages, and counts the unread ones
     waiting_results.py   results that wait at their worker until the queue has room
     encoding.py          tasks and results as bytes; views.py adds what queries ask for
     store.py             every move of a task between its states; counts.py counts them

@@ -96,12 +96,12 @@ class ChildOutcomes:
     def _has_used(self, parent: Task, child: Task) -> bool:
         if parent.state == COMPLETED or child.number <= parent.rare.children_after:
             return True
-        if self._ended_with_parent(child) or _map_of(child) in self._maps_in_error(parent):
+        if self._ended_with_parent(child) or child.map_name in self._maps_in_error(parent):
             return False
         if parent.state == CLAIMED or child.number <= parent.rare.used_children:
             return True
         newest = self._newest_started_by(parent) or child
-        return child.update_ms <= newest.create_ms and _map_of(child) != _map_of(newest)
+        return child.update_ms <= newest.create_ms and child.map_name != newest.map_name
 
     def _newest_started_by(self, parent: Task) -> Task | None:
         """A signal that came before its wait says nothing about the flow's progress."""
@@ -118,12 +118,6 @@ class ChildOutcomes:
             return ()
         if parent.number not in self._raised_maps:
             named = filter(None, map(self._store.numbered, task_numbers_in(parent.last_error)))
-            maps = {_map_of(each) for each in named if each.parent == parent.number}
+            maps = {each.map_name for each in named if each.parent == parent.number}
             self._raised_maps[parent.number] = maps
         return self._raised_maps[parent.number]
-
-
-def _map_of(child: Task) -> str:
-    """Returns the NAME of a key NAME/INDEX/FINGERPRINT. Keys without a slash form one map."""
-    name, *rest = (child.key[1] if child.key else "").rsplit("/", 2)
-    return name if rest else ""

@@ -10,16 +10,24 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Mapping
 from typing import Final
 
-from gaia_grpc.state.base.commands import WHOLE_FLOWS_LEVEL
+from gaia_grpc.common.task_parts import is_repeated_sleep
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, WHOLE_FLOWS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.limits.usage import MOST_IN_A_SUM
-from gaia_grpc.state.tasks.record import COMPLETED, OPEN_STATES, Task
+from gaia_grpc.state.tasks.mailboxes import Mailboxes
+from gaia_grpc.state.tasks.record import BLOCKED, CLAIMED, COMPLETED, OPEN_STATES, Task
 from gaia_grpc.state.tasks.removable import Removable
 
 MAX_DEPTH: Final = 16
 """Ends a flow that starts itself without end."""
 MAX_SUMMED: Final = 20_000
 """Descendants whose cost one read adds up."""
+MAP_ENDED: Final = 1
+REPEATED_SLEEP_ENDED: Final = 2
+"""This is no progress: a flow that sleeps, fails and starts over must run out of retries."""
+WAIT_ENDED: Final = 3
+_WAITS: Final = None
+"""Stands for sleeps and signals among the names of maps."""
 
 
 def _count_steps(checkpoint: bytes) -> int:
@@ -45,6 +53,9 @@ class Children:
         self.open: dict[int, set[int]] = {}
         self.open_work = 0
         """The number of open children that are no waits."""
+        self._open_counts: dict[int, dict[str | None, int]] = {}
+        """By parent, then by the name of the map; never 0."""
+        self.mailboxes = Mailboxes()
 
     def current(self, parent: Task, after: int = 0) -> list[int]:
         """Returns the numbers of the children that were not discarded, ascending."""
@@ -53,6 +64,34 @@ class Children:
 
     def open_of(self, number: int) -> set[int]:
         return self.open.get(number, set())
+
+    def must_wait(self, parent: Task) -> bool:
+        """The end of any wait wakes a flow, and so does that of a map beside a wait.
+
+        Maps alone wait for each other, or a flow with thousands of them would run as often.
+        """
+        if (counts := self._open_counts.get(parent.number)) is None:
+            return False
+        return parent.rare.news < (MAP_ENDED if _WAITS in counts else REPEATED_SLEEP_ENDED)
+
+    def has_only_waits(self, parent: Task) -> bool:
+        """Returns whether all its open children are sleeps and signals."""
+        return self._open_counts.get(parent.number, {}).keys() <= {_WAITS}
+
+    def note_end(self, parent: Task, child: Task) -> None:
+        """A claimed flow may be about to wait for a signal that it has not seen, so that counts."""
+        is_waiting = parent.state == BLOCKED and not child.is_early_signal
+        if not is_waiting and parent.state != CLAIMED:
+            return
+        if not child.is_wait:
+            news = 0 if child.map_name in self._open_counts.get(parent.number, ()) else MAP_ENDED
+        elif is_repeated_sleep(child.key[1] if child.key else ""):
+            news = REPEATED_SLEEP_ENDED
+        else:
+            news = WAIT_ENDED
+        if news > parent.rare.news and self._context.feature_level >= CONVERSATION_LEVEL:
+            self._changing(parent.number)
+            parent.set_rare(news=news)
 
     def ancestors(self, task: Task) -> Iterator[Task]:
         while (parent := self._tasks.get(task.parent)) is not None:
@@ -83,9 +122,13 @@ class Children:
         return parent.epoch
 
     def note_checkpoint(self, parent: Task, checkpoint: bytes) -> None:
-        """A step that is stored after all children have finished may rest on their outcomes."""
-        has_outcomes = parent.number in self.by_parent and parent.number not in self.open
-        if not has_outcomes or self._context.feature_level < WHOLE_FLOWS_LEVEL:
+        """A step that is stored after all maps have finished may rest on their outcomes."""
+        level = self._context.feature_level
+        if parent.number not in self.by_parent or level < WHOLE_FLOWS_LEVEL:
+            return
+        if parent.number in self.open and not (
+            level >= CONVERSATION_LEVEL and self.has_only_waits(parent)
+        ):
             return
         has_steps = checkpoint.startswith(b'{"step":')
         if not has_steps or _count_steps(checkpoint) > _count_steps(parent.checkpoint):
@@ -100,25 +143,37 @@ class Children:
         """Adds the newest task."""
         self.by_parent.setdefault(child.parent, []).append(child.number)
         self.update(child)
+        if child.is_wait:
+            self.mailboxes.add(child)
         if self.is_needed(child):
             self._removable.hold((child.number,))
 
     def update(self, child: Task) -> None:
         is_open = child.state in OPEN_STATES
+        if not (change := is_open - (child.number in self.open.get(child.parent, ()))):
+            return
+        counts = self._open_counts.setdefault(child.parent, {})
+        name: str | None = _WAITS
         if not child.is_wait:
-            self.open_work += is_open - (child.number in self.open.get(child.parent, ()))
+            self.open_work += change
+            name = child.map_name
+        counts[name] = counts.get(name, 0) + change
         if is_open:
             self.open.setdefault(child.parent, set()).add(child.number)
-        elif numbers := self.open.get(child.parent):
-            numbers.discard(child.number)
-            if not numbers:
-                del self.open[child.parent]
+            return
+        self.open[child.parent].remove(child.number)
+        if not counts[name]:
+            del counts[name]
+        if not counts:
+            del self.open[child.parent], self._open_counts[child.parent]
 
     def remove(self, child: Task) -> None:
         numbers = self.by_parent[child.parent]
         del numbers[bisect_left(numbers, child.number)]
         if not numbers:
             del self.by_parent[child.parent]
+        if child.is_wait:
+            self.mailboxes.remove(child)
         if self.is_needed(child):
             self._removable.release((child.number,))
 

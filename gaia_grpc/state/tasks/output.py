@@ -3,6 +3,10 @@
 A write names its offset, which makes a retry harmless. A reader's position is a claim token and an
 offset, which mean the same at every peer. A new attempt begins with the bytes that were kept with
 the checkpoint, and readers get them again.
+
+A flow runs again after each wait, and mostly writes the same bytes again. So once a task has
+waited, its output stays, and each attempt confirms it. Readers begin again only if an attempt
+writes other bytes, or waits or completes with fewer.
 """
 
 from __future__ import annotations
@@ -42,14 +46,34 @@ class TaskOutput:
         """Appends the bytes that the output does not have yet."""
         task = self._claimed(body.task_id, body.claim_token, body.session_id)
         output = task.output or b""
-        if new := new_bytes(output, body.offset, body.data, "output"):
-            max_kib = self._context.settings.integer("task.max_output_kib")
-            if len(output) + len(new) > max_kib << 10:
-                message = f"an attempt may write {max_kib} KiB of output (task.max_output_kib)"
-                raise refused(refusal.OUT_OF_RANGE, "OUTPUT_TOO_LARGE", message)
-            self._store.memory.admit_growth(task, len(new), "output")
+        if task.rare.unconfirmed_bytes:
+            self._write_again(task, output, body)
+        elif new := new_bytes(output, body.offset, body.data, "output"):
+            self._admit(task, len(output) + len(new))
             self._store.append_output(task, new)
         return command_pb2.CommandResult(done=command_pb2.Done())
+
+    def _write_again(
+        self, task: Task, output: bytes | bytearray, body: task_pb2.WriteOutputRequest
+    ) -> None:
+        start = task.written_bytes
+        new = new_bytes(output[:start], body.offset, body.data, "output")
+        self._admit(task, start + len(new))
+        if new.startswith(earlier := output[start : start + len(new)]):
+            self._store.confirm_output(task, len(earlier))
+            new = new[len(earlier) :]
+        else:
+            self._store.discard_unconfirmed_output(task)
+        if new:
+            self._store.append_output(task, new)
+
+    def _admit(self, task: Task, size_bytes: int) -> None:
+        """Raises `Refused` if the output may not reach this size."""
+        max_kib = self._context.settings.integer("task.max_output_kib")
+        if size_bytes > max_kib << 10:
+            message = f"an attempt may write {max_kib} KiB of output (task.max_output_kib)"
+            raise refused(refusal.OUT_OF_RANGE, "OUTPUT_TOO_LARGE", message)
+        self._store.memory.admit_growth(task, size_bytes - len(task.output or b""), "output")
 
     def read(self, body: task_pb2.WatchOutputRequest, now_ms: int) -> query_pb2.QueryResult:
         """Returns the next piece for a reader, which may be empty."""
@@ -57,8 +81,10 @@ class TaskOutput:
         task = self._store.existing(body.task_id)
         result, output = query_pb2.QueryResult(), task.output or b""
         piece = result.watch_output
-        piece.claim_token = task.claim_token
-        piece.restarted = body.claim_token not in (0, task.claim_token)
+        piece.claim_token = first = task.rare.output_token or task.claim_token
+        piece.restarted = (
+            body.claim_token != 0 and not first <= body.claim_token <= task.claim_token
+        )
         piece.offset = offset = 0 if piece.restarted else body.offset
         piece.data = bytes(output[offset : offset + MAX_OUTPUT_PIECE_BYTES])
         is_over = body.only_existing or task.state in FINISHED_STATES

@@ -2,6 +2,7 @@
 
 Its result is the signal's value, or empty if its time ran out. Its payload is the name of the
 signal that ends it. A signal that comes before its wait adds that wait, and completes it at once.
+A message of a mailbox is such an early signal, and a wait for one is a sleep that it ends.
 """
 
 from __future__ import annotations
@@ -12,12 +13,21 @@ from typing import Final
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.common.task_parts import PARENT_ENDED, WAIT_TYPE, wait_key
+from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
+from gaia_grpc.common.task_parts import (
+    MAX_MAILBOX_BYTES,
+    MAX_MESSAGES,
+    PARENT_ENDED,
+    WAIT_TYPE,
+    mailbox_wait_key,
+    message_key,
+    wait_key,
+)
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.tasks.endings import TaskEndings
-from gaia_grpc.state.tasks.enqueue import child_scope
 from gaia_grpc.state.tasks.record import (
     CANCELLED,
     COMPLETED,
@@ -32,6 +42,8 @@ from gaia_grpc.state.tasks.store import TaskStore
 
 WOKEN: Final = b"1"
 """The result of a sleep that its signal has ended."""
+MESSAGES_PER_US: Final = 10
+"""For adding up their sizes."""
 
 
 class TaskSignals:
@@ -52,13 +64,22 @@ class TaskSignals:
     def add_wait(self, body: command_pb2.AddWait) -> command_pb2.CommandResult:
         """Adds the wait unless it exists. A sleep whose signal has come ends at once."""
         parent = self._claimed(body.task_id, body.claim_token, body.session_id)
-        sent = self._find(parent, wait_key("", body.signal)) if body.signal else None
-        key = wait_key(body.sleep, body.signal)
-        wait = self._add(parent, key, body.signal.encode(), body.duration_ms)
+        if body.mailbox:
+            self._check_mailbox(body.mailbox)
+            key = mailbox_wait_key(body.mailbox, body.read_count, body.wait_index)
+            signal = _signal_of_message(body.mailbox, body.read_count)
+            sent = self._message(parent, body.mailbox, body.read_count)
+        else:
+            key, signal = wait_key(body.sleep, body.signal), body.signal.encode()
+            sent = self._find(parent, wait_key("", body.signal)) if body.signal else None
+        wait = self._add(parent, key, signal, body.duration_ms)
+        self._store.continue_output(parent)
         if sent is not None and sent.result and wait.state == SCHEDULED:
             # A sleep that was cancelled with its flow may have ended before the signal came.
             result = WOKEN if sent.update_ms < wait.available_ms else b""
             self._endings.follow_up(self._endings.complete(wait, result, None))
+            if body.mailbox and result:  # with a backlog, the flow reads on without a release
+                self._store.reset_retries(parent)
         return command_pb2.CommandResult(done=command_pb2.Done())
 
     def send(self, body: task_pb2.SendSignalRequest) -> command_pb2.CommandResult:
@@ -68,6 +89,8 @@ class TaskSignals:
             raise refusal.invalid("value", "value is empty")
         if parent.is_wait:
             raise refusal.invalid("task_id", "this is a wait: send the signal to its parent")
+        if body.mailbox:
+            return self._send_message(parent, body)
         wait = self._find(parent, key)
         if wait is not None and wait.result == body.value:
             return _sent(existing=True)
@@ -79,6 +102,49 @@ class TaskSignals:
         self._end_sleeps(parent, body.signal.encode())
         self._endings.follow_up(None)
         return _sent(existing=False)
+
+    def _send_message(
+        self, parent: Task, body: task_pb2.SendSignalRequest
+    ) -> command_pb2.CommandResult:
+        self._check_mailbox(body.mailbox)
+        if not is_plain_id(body.message_id):
+            raise refusal.invalid("message_id", f"message_id {PLAIN_RULE}")
+        key = message_key(body.mailbox, body.message_id)
+        if (known := self._find(parent, key)) is not None:
+            if known.result == body.value:
+                return _sent(existing=True)
+            text = f"the message {body.message_id} of task {parent.task_id} has another value"
+            raise refused(refusal.ALREADY_EXISTS, "SIGNAL_ALREADY_SENT", text)
+        self._check_first_and_in_time(parent, None, body.mailbox)
+        earlier = self._store.children.mailboxes.messages(parent, body.mailbox)
+        self._check_room(earlier, body)
+        self._store.memory.admit_growth(parent, len(body.value), "message")
+        signal = _signal_of_message(body.mailbox, len(earlier))
+        self._endings.complete(self._add(parent, key, EARLY_SIGNAL, 0), body.value, None)
+        self._end_sleeps(parent, signal)
+        self._endings.follow_up(None)
+        return _sent(existing=False)
+
+    def _check_mailbox(self, name: str) -> None:
+        if self._context.feature_level < CONVERSATION_LEVEL:
+            raise refusal.feature_level_too_low("a mailbox", CONVERSATION_LEVEL)
+        if not is_plain_id(name):  # mailboxes.py splits the keys at slashes
+            raise refusal.invalid("mailbox", f"mailbox {PLAIN_RULE}")
+
+    def _check_room(self, earlier: Sequence[int], body: task_pb2.SendSignalRequest) -> None:
+        self._context.work.spent_us += len(earlier) // MESSAGES_PER_US
+        messages = filter(None, map(self._store.numbered, earlier))
+        size_bytes = len(body.value) + sum([len(each.result) for each in messages])
+        if len(earlier) >= MAX_MESSAGES or size_bytes > MAX_MAILBOX_BYTES:
+            text = (
+                f"the mailbox {body.mailbox} of task {body.task_id} is full: it takes "
+                f"{MAX_MESSAGES:,} messages and {MAX_MAILBOX_BYTES >> 20} MiB; start a new flow"
+            )
+            raise refusal.full("MAILBOX_FULL", text, retry=False)
+
+    def _message(self, parent: Task, mailbox: str, index: int) -> Task | None:
+        numbers = self._store.children.mailboxes.messages(parent, mailbox)
+        return self._store.numbered(numbers[index]) if 0 <= index < len(numbers) else None
 
     def _check_first_and_in_time(self, parent: Task, wait: Task | None, signal: str) -> None:
         if wait is not None and wait.result:
@@ -104,7 +170,7 @@ class TaskSignals:
                 self._endings.complete(child, WOKEN, None)
 
     def _find(self, parent: Task, key: str) -> Task | None:
-        child = self._store.with_key((child_scope(parent), key))
+        child = self._store.with_key((parent.child_scope, key))
         if child is not None and not child.is_wait:
             message = f"the child {child.task_id} has the key {key!r}, which this wait needs"
             raise refused(refusal.ALREADY_EXISTS, "IDEMPOTENCY_KEY_REUSED", message)
@@ -121,6 +187,10 @@ class TaskSignals:
         )
         self._add_children(parent, [spec])
         return known or self._store.existing(task_id_of(self._store.last_number))
+
+
+def _signal_of_message(mailbox: str, index: int) -> bytes:
+    return f"{mailbox}/{index}".encode()
 
 
 def _sent(*, existing: bool) -> command_pb2.CommandResult:

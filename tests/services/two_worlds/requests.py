@@ -31,6 +31,7 @@ VALUES = {
     "add_name": ["Eva"],
     "signal": ["verdict", "reply"],
     "sleep": ["pause"],
+    "mailbox": ["chat"],
     "cron": ["@yearly"],
     "time_zone": ["UTC"],
 }
@@ -118,6 +119,9 @@ class Requests:
             message.tasks.add(task_type="part", idempotency_key=draw.choice("ab"))
         if message.DESCRIPTOR.name == "SendSignalRequest":
             message.value = draw.choice([b"1", b"2"])
+            message.message_id = draw.choice("ab") if message.mailbox else ""
+        if message.DESCRIPTOR.name in ("SendSignalRequest", "AddWaitRequest") and message.mailbox:
+            message.ClearField("signal")
         if message.DESCRIPTOR.name == "CancelChildTasksRequest":
             message.idempotency_keys[:] = [draw.choice("ab")]
         if message.DESCRIPTOR.name == "Schedule":

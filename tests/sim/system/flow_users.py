@@ -6,17 +6,18 @@ from contextlib import suppress
 from functools import partial
 from itertools import count
 
-from gaia_grpc.app import App, Signal, sleep, step
+from gaia_grpc.app import App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import JSON, Fail, Retry, Worker, current_job
 from gaia_grpc.common.task_parts import read_entries
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
 from gaia_grpc.state.base.declarations import COMMANDS
 from gaia_grpc.state.tasks.store import TaskStore
 from tests.chaos.queue_controls import retried
 from tests.sim.system.hooks import after
 from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import SCHOOLS, until
-from tests.support.random_programs import ALL_LEAVES, Program
+from tests.support.random_programs import ALL_LEAVES, CONVERSATIONS, Program
 
 PROGRESS = "flow makes progress"
 OPTIONS = {"max_retries": 100}
@@ -25,7 +26,10 @@ UNREADABLE = "?"
 VERDICT = Signal("verdict", str)
 UNTIMED_PARTS = [each for each in (*ALL_LEAVES, "deadline") if each != "in_time"]
 """During a fault, storing a step may take longer than any timeout around it."""
-PARTS_WITHOUT_WAITS = [at for at in UNTIMED_PARTS if at not in ("sleep", "signal", "deadline")]
+PARTS_WITHOUT_CONVERSATIONS = [at for at in UNTIMED_PARTS if at not in CONVERSATIONS]
+PARTS_WITHOUT_WAITS = [
+    at for at in PARTS_WITHOUT_CONVERSATIONS if at not in ("sleep", "signal", "deadline")
+]
 """For a cluster below the feature level of waits."""
 MONTH_S = 30 * 86_400
 
@@ -64,9 +68,7 @@ class Flows:
                 if world.is_stopping:
                     return
                 essays = [f"e{number}-{at}{draw.choice('...' + UNREADABLE)}" for at in range(3)]
-                self._parts[essays[0]] = (
-                    UNTIMED_PARTS if self._has_signals() else PARTS_WITHOUT_WAITS
-                )
+                self._parts[essays[0]] = self._usable_parts()
                 plain = asyncio.create_task(self._run_plain(essays[0]))
                 spec = self._school.spec(essays, idempotency_key=f"flow-{number}", **OPTIONS)
                 spec.delay.seconds = 2  # so that the queue may fill up before it starts children
@@ -83,25 +85,35 @@ class Flows:
                 world.timeline.counts["finished flows"] += 1
 
     async def _run_plain(self, name):
-        """Returns the result of the program as plain Python, and the signals that it needs."""
-        program, signals = self._program(name), {}
+        """Returns the result of the program as plain Python, and what must be sent to it."""
+        program, signals, messages = self._program(name), {}, []
+
+        async def next_message(path, index):
+            messages.append((path, f"m{index}", program.sent_messages(path)[index]))
+            return messages[-1][2]
 
         async def signal(path):
             if value := program.sent_value(path):
                 signals[path] = value
             return value
 
-        program.signal = signal
-        return await program.run(), signals
+        program.signal, program.next_message = signal, next_message
+        return await program.run(), signals, messages
 
     async def _send_signals(self, client, task, plain):
         """Returns the plain result."""
-        result, signals = await plain
+        result, signals, messages = await plain
         for name, value in signals.items():
             self._world.announce()
             # After a lost response, the finished flow or its signal may have been evicted.
             with suppress(FailedPreconditionError, NotFoundError):
                 await retried(partial(client.tasks.send_signal, task, name, value, codec=JSON))
+        for name, message_id, value in messages:
+            send = partial(client.tasks.send_message, task, name, value, codec=JSON)
+            for _ in range(self._draw.choice((1, 2))):
+                self._world.announce()
+                with suppress(FailedPreconditionError, NotFoundError):
+                    await retried(partial(send, message_id=message_id))
         return result
 
     async def _review_essays(self):
@@ -125,9 +137,17 @@ class Flows:
                 world.expect(verdict in possible, f"{essay} got {verdict!r}, not {possible}")
                 world.timeline.counts["received signals" if verdict else "expired waits"] += 1
 
-    def _has_signals(self):
+    def _has_level(self, level):
         leader = self._world.leader()
-        return leader and leader.status().feature_level >= COMMANDS["send_signal"].level
+        return leader and leader.status().feature_level >= level
+
+    def _has_signals(self):
+        return self._has_level(COMMANDS["send_signal"].level)
+
+    def _usable_parts(self):
+        if self._has_level(CONVERSATION_LEVEL):
+            return UNTIMED_PARTS
+        return PARTS_WITHOUT_CONVERSATIONS if self._has_signals() else PARTS_WITHOUT_WAITS
 
     async def _send_verdict(self, client, task, delay_s):
         """Returns the results that the response allows."""
@@ -225,6 +245,8 @@ class Flows:
         program.step, program.map = observed_step, partial(self._shout.map, **OPTIONS)
         program.sleep = partial(self._sleep_in_program, name)
         program.signal = partial(self._signal_in_program, name, program)
+        program.sleep_long = self._sleep_long
+        program.next_message = partial(self._message_in_program, name)
         program.hang, program.on_outcome = hang, note_outcome
         program.on_call = lambda key: self._note_call(f"{key} of {name}")
         program.is_unavailable = lambda key: self._fails_once(f"{key} of {name}")
@@ -253,6 +275,20 @@ class Flows:
         self._note_wait(f"{path} of {name}", value)
         self._world.timeline.counts["signals in programs"] += 1
         return value
+
+    async def _sleep_long(self, path):
+        self._world.timeline.counts["races in programs"] += 1
+        await sleep(path, MONTH_S)
+
+    async def _message_in_program(self, name, path, index):
+        mailbox = Mailbox(path, str)
+        try:
+            message = await mailbox.next(timeout=1)
+        except TimeoutError:
+            message = await mailbox.next(timeout=MONTH_S)
+        self._note_wait(f"message {index} in {path} of {name}", message)
+        self._world.timeline.counts["messages in programs"] += 1
+        return message
 
     async def _step(self, name, text):
         key = f"{name} of {text}"

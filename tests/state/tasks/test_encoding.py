@@ -19,7 +19,15 @@ from gaia_grpc.state.tasks.record import CLAIMED, Share, Task, task_id_of
 from tests.state.harness import START_MS, Log
 from tests.state.snapshot_checks import merged_calls, restored, whole
 
-SET_BY_QUERIES = {"result", "history", "traceback", "pause", "outcome_used", "total_cost_micros"}
+SET_BY_QUERIES = {
+    "result",
+    "history",
+    "traceback",
+    "pause",
+    "outcome_used",
+    "total_cost_micros",
+    "unread_messages",
+}
 """Only protobuf writes these. Any other field of `Task` must be in `random_task`."""
 ONLY_GRANTED = {"payload", "checkpoint", "headers", "kept_output_bytes", "max_output_bytes"}
 EDGES = (1, 127, 128, 2_047, 2_048, 16_383, 16_384)

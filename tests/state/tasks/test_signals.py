@@ -477,6 +477,7 @@ def test_the_explanation_names_the_first_waits_and_counts_the_other_children(log
     for _ in range(3):
         log.complete(log.take("part"))
     log.advance(2 * HOUR_MS)
+    log.suspend(log.take("flow"))
     assert log.explain(flow.task_id).explanation == f"blocked; {verdict}"
 
 

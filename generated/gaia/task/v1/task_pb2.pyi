@@ -398,6 +398,7 @@ class Task(_message.Message):
     OPEN_CHILD_COUNT_FIELD_NUMBER: _builtins.int
     OUTCOME_USED_FIELD_NUMBER: _builtins.int
     TOTAL_COST_MICROS_FIELD_NUMBER: _builtins.int
+    UNREAD_MESSAGES_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """Id, assigned by the cluster."""
     task_type: _builtins.str
@@ -479,6 +480,8 @@ class Task(_message.Message):
     """Cost of the task and all its retained descendants, with what running attempts have reported.
     Only GetTask sets it, and not for a task with over 20,000 descendants.
     """
+    unread_messages: _builtins.int
+    """Messages in its mailboxes beyond the highest AddWaitRequest.read_count. Only GetTask sets it."""
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the claim ends unless it is extended."""
@@ -562,10 +565,11 @@ class Task(_message.Message):
         open_child_count: _builtins.int = ...,
         outcome_used: _builtins.bool = ...,
         total_cost_micros: _builtins.int = ...,
+        unread_messages: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "pause", b"pause", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "outcome_used", b"outcome_used", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "total_cost_micros", b"total_cost_micros", "traceback", b"traceback", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "outcome_used", b"outcome_used", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "total_cost_micros", b"total_cost_micros", "traceback", b"traceback", "unread_messages", b"unread_messages", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1077,6 +1081,9 @@ class AddWaitRequest(_message.Message):
     SLEEP_FIELD_NUMBER: _builtins.int
     SIGNAL_FIELD_NUMBER: _builtins.int
     DURATION_FIELD_NUMBER: _builtins.int
+    MAILBOX_FIELD_NUMBER: _builtins.int
+    READ_COUNT_FIELD_NUMBER: _builtins.int
+    WAIT_INDEX_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task that waits."""
     claim_token: _builtins.int
@@ -1087,6 +1094,14 @@ class AddWaitRequest(_message.Message):
     """Name of a sleep. Without it, the wait is for the signal, which can't be sent after its end."""
     signal: _builtins.str
     """Name of the signal that ends the wait early."""
+    mailbox: _builtins.str
+    """Instead of `sleep` and `signal`: the wait ends once this mailbox has more than read_count
+    messages. A timeout closes nothing. Needs feature level 30.
+    """
+    read_count: _builtins.int
+    """Number of messages that the task has read from the mailbox."""
+    wait_index: _builtins.int
+    """Number of earlier waits with this read_count, which have timed out or were cancelled."""
     @_builtins.property
     def duration(self) -> _duration_pb2.Duration:
         """Length in log time; required, at most 365 days. The first call for a name fixes the end."""
@@ -1100,10 +1115,13 @@ class AddWaitRequest(_message.Message):
         sleep: _builtins.str = ...,
         signal: _builtins.str = ...,
         duration: _duration_pb2.Duration | None = ...,
+        mailbox: _builtins.str = ...,
+        read_count: _builtins.int = ...,
+        wait_index: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["duration", b"duration"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "duration", b"duration", "session_id", b"session_id", "signal", b"signal", "sleep", b"sleep", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "duration", b"duration", "mailbox", b"mailbox", "read_count", b"read_count", "session_id", b"session_id", "signal", b"signal", "sleep", b"sleep", "task_id", b"task_id", "wait_index", b"wait_index"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1144,22 +1162,30 @@ class SendSignalRequest(_message.Message):
     TASK_ID_FIELD_NUMBER: _builtins.int
     SIGNAL_FIELD_NUMBER: _builtins.int
     VALUE_FIELD_NUMBER: _builtins.int
+    MAILBOX_FIELD_NUMBER: _builtins.int
+    MESSAGE_ID_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task that waits, or will wait."""
     signal: _builtins.str
-    """Name of the signal."""
+    """Name of the signal; empty with `mailbox`."""
     value: _builtins.bytes
     """The value; 1 byte to 64 KiB. A typed flow reads it as JSON."""
+    mailbox: _builtins.str
+    """Name of the mailbox that gets the value as its next message. Needs feature level 30."""
+    message_id: _builtins.str
+    """Required with `mailbox`, which stores each id once, whoever repeats it. Use a new UUID."""
     def __init__(
         self,
         *,
         task_id: _builtins.str = ...,
         signal: _builtins.str = ...,
         value: _builtins.bytes = ...,
+        mailbox: _builtins.str = ...,
+        message_id: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["signal", b"signal", "task_id", b"task_id", "value", b"value"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mailbox", b"mailbox", "message_id", b"message_id", "signal", b"signal", "task_id", b"task_id", "value", b"value"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1723,7 +1749,10 @@ class ReleaseTaskRequest(_message.Message):
     wait_for_children: _builtins.bool
     """The task is BLOCKED until all its children are completed, failed or cancelled. If none is
     unfinished, it returns to the queue at once, or after pause.duration. With this field, `pause`
-    delays only this task. Needs feature level 27.
+    delays only this task. Needs feature level 27. From level 30 on, the end of any wait since the
+    claim also returns it to the queue. So does, beside an open wait, the end of a map: of all
+    children whose keys have the same NAME in NAME/INDEX/FINGERPRINT, or have no slash. Then list
+    the children, and release the task again if need be. `pause` also applies if only waits are open.
     """
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
@@ -4279,7 +4308,9 @@ class WatchOutputResponse(_message.Message):
     LAST_FIELD_NUMBER: _builtins.int
     TASK_FIELD_NUMBER: _builtins.int
     claim_token: _builtins.int
-    """The attempt that wrote it; 0 before the first."""
+    """The attempt that wrote it; 0 before the first. From feature level 30 on, the attempts of a task
+    that has waited count as one, for as long as they write the same bytes again.
+    """
     offset: _builtins.int
     """Position of data in the output of that attempt."""
     data: _builtins.bytes

@@ -334,6 +334,7 @@ class TaskServiceServicer(object):
         "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
         until its signal or its end completes it. Its result is empty if its time ran out, and else
         the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+        A wait for a message has the key MAILBOX/READ_COUNT/WAIT_INDEX//signal, and a sleep's result.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -343,6 +344,9 @@ class TaskServiceServicer(object):
         """SendSignal gives a named value to an unfinished task, also before it waits. The first value
         stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
         A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
+        With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
+        the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
+        2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

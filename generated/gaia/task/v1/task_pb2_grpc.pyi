@@ -85,11 +85,15 @@ class TaskServiceStub:
     "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
     until its signal or its end completes it. Its result is empty if its time ran out, and else
     the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+    A wait for a message has the key MAILBOX/READ_COUNT/WAIT_INDEX//signal, and a sleep's result.
     """
     SendSignal: _grpc.UnaryUnaryMultiCallable[_task_pb2.SendSignalRequest, _task_pb2.SendSignalResponse]
     """SendSignal gives a named value to an unfinished task, also before it waits. The first value
     stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
     A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
+    With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
+    the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
+    2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
     """
     ClaimTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
@@ -256,11 +260,15 @@ class TaskServiceAsyncStub(TaskServiceStub):
     "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
     until its signal or its end completes it. Its result is empty if its time ran out, and else
     the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+    A wait for a message has the key MAILBOX/READ_COUNT/WAIT_INDEX//signal, and a sleep's result.
     """
     SendSignal: _aio.UnaryUnaryMultiCallable[_task_pb2.SendSignalRequest, _task_pb2.SendSignalResponse]  # type: ignore[assignment]
     """SendSignal gives a named value to an unfinished task, also before it waits. The first value
     stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
     A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
+    With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
+    the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
+    2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
     """
     ClaimTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]  # type: ignore[assignment]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
@@ -449,6 +457,7 @@ class TaskServiceServicer:
         "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
         until its signal or its end completes it. Its result is empty if its time ran out, and else
         the signal's value, or `1` for a sleep. ReleaseTask waits for it, and ListTasks reads it.
+        A wait for a message has the key MAILBOX/READ_COUNT/WAIT_INDEX//signal, and a sleep's result.
         """
 
     def SendSignal(
@@ -459,6 +468,9 @@ class TaskServiceServicer:
         """SendSignal gives a named value to an unfinished task, also before it waits. The first value
         stays: the same again succeeds, and another fails with ALREADY_EXISTS (SIGNAL_ALREADY_SENT).
         A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
+        With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
+        the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
+        2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
         """
 
     def ClaimTasks(

@@ -22,6 +22,7 @@ RARE = (
     *("expired claims", "expired responses", "stub lock", "SDK alert", "reused steps"),
     *("received signals", "expired waits"),
     *("signals in programs", "sleeps in programs", "retried programs"),
+    *("messages in programs", "races in programs"),
 )
 
 

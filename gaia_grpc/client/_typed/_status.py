@@ -1,0 +1,53 @@
+"""What a task is doing, as its caller may read it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from gaia.task.v1.task_pb2 import TASK_STATE_SCHEDULED, Task
+
+from gaia_grpc.client.client import Client
+from gaia_grpc.client.task_results import state_word
+from gaia_grpc.common.task_parts import WAIT_TYPE, parse_wait, read_steps
+
+
+@dataclass(frozen=True, slots=True)
+class OpenWait:
+    """A wait of a flow that has not ended."""
+
+    kind: str
+    """`sleep`, `signal` or `mailbox`."""
+    name: str
+    """The name of that sleep, signal or mailbox."""
+    until: datetime
+    """When its time runs out."""
+
+
+@dataclass(frozen=True, slots=True)
+class TaskStatus:
+    """The result of `TaskHandle.status`."""
+
+    state: str
+    """PENDING, SCHEDULED, CLAIMED, BLOCKED, COMPLETED, FAILED or CANCELLED."""
+    progress: float
+    """What the last run has reported with `current_job().progress`, from 0 to 1."""
+    waits: tuple[OpenWait, ...]
+    """The oldest comes first."""
+    steps: tuple[str, ...]
+    """The names of the finished steps. A full queue may evict those of a completed task."""
+    unread_messages: int
+    """A message counts as read once the flow asks for the next one, or returns."""
+
+
+async def read_status(client: Client, task_id: str) -> TaskStatus:
+    task, waits = (await client.tasks.get(task_id)).task, []
+    if task.open_child_count:
+        found = client.tasks.list(parent=task_id, task_type=WAIT_TYPE, state=TASK_STATE_SCHEDULED)
+        waits = [_open_wait(each) async for each in found]
+    steps = tuple(each["step"] for each in read_steps(task.checkpoint))
+    return TaskStatus(state_word(task), task.progress, tuple(waits), steps, task.unread_messages)
+
+
+def _open_wait(wait: Task) -> OpenWait:
+    return OpenWait(*parse_wait(wait.idempotency_key), wait.available_time.ToDatetime(UTC))

@@ -1,0 +1,64 @@
+"""The messages of each task. This index follows from the tasks, so it is in no snapshot.
+
+A message is a signal that came before its wait. A wait for a message names how many the task has
+read, so the highest such number shows which are unread.
+"""
+
+from __future__ import annotations
+
+from bisect import insort
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from gaia_grpc.common.task_parts import MESSAGE_SUFFIX
+from gaia_grpc.state.tasks.record import Task
+
+
+@dataclass(slots=True)
+class _Mailbox:
+    messages: list[int] = field(default_factory=list)
+    """Their task numbers, ascending."""
+    read_counts: list[int] = field(default_factory=list)
+    """Those of its waits, ascending."""
+
+
+class Mailboxes:
+    def __init__(self) -> None:
+        self._by_scope: dict[str, dict[str, _Mailbox]] = {}
+        """By `Task.child_scope`, then by name."""
+
+    def messages(self, parent: Task, name: str) -> Sequence[int]:
+        mailbox = self._by_scope.get(parent.child_scope, {}).get(name)
+        return mailbox.messages if mailbox else ()
+
+    def count_unread(self, parent: Task) -> int:
+        count = 0
+        for each in self._by_scope.get(parent.child_scope, {}).values():
+            count += max(len(each.messages) - (each.read_counts[-1] if each.read_counts else 0), 0)
+        return count
+
+    def add(self, wait: Task) -> None:
+        if (place := self._place_of(wait)) is not None:
+            insort(*place)
+
+    def remove(self, wait: Task) -> None:
+        if wait.key is None or (place := self._place_of(wait)) is None:
+            return
+        (numbers, number), scope, name = place, wait.key[0], wait.key[1].partition("/")[0]
+        numbers.remove(number)
+        mailboxes = self._by_scope[scope]
+        if not mailboxes[name].messages and not mailboxes[name].read_counts:
+            del mailboxes[name]
+        if not mailboxes:
+            del self._by_scope[scope]
+
+    def _place_of(self, wait: Task) -> tuple[list[int], int] | None:
+        """Returns the list for a message or a wait for one, and its item there."""
+        scope, key = wait.key or ("", "")
+        name, detail, *_ = *key.split("/"), ""
+        if not detail:
+            return None
+        mailbox = self._by_scope.setdefault(scope, {}).setdefault(name, _Mailbox())
+        if key.endswith(MESSAGE_SUFFIX):
+            return mailbox.messages, wait.number
+        return mailbox.read_counts, int(detail)

@@ -1,0 +1,91 @@
+"""Mailboxes, without a cluster."""
+
+import asyncio
+from contextlib import suppress
+
+import pytest
+
+from gaia_grpc.app import After, Mailbox, Signal, sleep, step
+from gaia_grpc.client import Fail, Retry
+from gaia_grpc.errors import InvalidArgumentError, UndecodableError
+from tests.client.test_typed_waits import DAY, attempt, child, race
+
+inbox = Mailbox("inbox", str)
+
+
+async def test_messages_keep_their_order_and_a_timeout_closes_nothing(caplog):
+    async def body():
+        seen = []
+        while "bye" not in seen:
+            try:
+                seen.append(await inbox.next(timeout=DAY))
+            except TimeoutError:
+                seen.append("timeout")
+        return seen
+
+    messages = ["yes", "yes", After(2.5 * DAY, "late"), "bye"]
+    seen = await attempt(body, signals={inbox: messages})
+    assert (seen, caplog.messages) == (["yes", "yes", "timeout", "timeout", "late", "bye"], [])
+
+
+async def test_a_cancelled_call_loses_no_message():
+    async def body():
+        winners = await race(message=inbox.next(timeout=9 * DAY), timer=sleep("timer", DAY))
+        return [*winners, await inbox.next(timeout=9 * DAY)]
+
+    assert await attempt(body, signals={inbox: [After(2 * DAY, "hi")]}) == ["timer", "hi"]
+
+
+async def test_concurrent_readers_get_one_message_each():
+    def body():
+        return asyncio.gather(*(inbox.next(timeout=DAY) for _ in range(3)))
+
+    assert await attempt(body, signals={inbox: ["a", After(5, "b"), "c"]}) == ["a", "b", "c"]
+
+
+async def test_a_signal_stops_a_conversation_and_unread_messages_are_reported(caplog):
+    stop, answered = Signal("stop", None), []
+
+    async def converse():
+        for turn in range(9):
+            await step(f"answer-{turn}", answered.append, await inbox.next(timeout=DAY))
+
+    messages = [After(1, "a"), After(2, "b"), After(4, "c"), "d"]
+    signals = {inbox: messages, stop: After(3, None)}
+    winners = await attempt(
+        lambda: race(chat=converse(), stop=stop.wait(timeout=DAY)), signals=signals
+    )
+    assert (winners, answered) == (["stop"], ["a", "b"])
+    assert caplog.messages == ["flow local ends without having read 2 of its messages"]
+
+
+async def test_a_message_of_another_type_can_be_skipped():
+    async def body():
+        with suppress(UndecodableError):
+            return await inbox.next(timeout=DAY)
+        return await inbox.next(timeout=DAY)
+
+    assert await attempt(body, signals={Mailbox("inbox", int | str): [7, "hi"]}) == "hi"
+
+
+async def test_a_retry_from_the_start_can_not_discard_a_read_message():
+    async def body():
+        await inbox.next(timeout=DAY)
+        raise Retry(from_start=True)
+
+    with pytest.raises(Fail, match="can't discard signals"):
+        await attempt(body, signals={inbox: ["hi"]})
+
+
+async def test_a_flow_whose_message_was_deleted_fails_with_the_remedy():
+    store = {}
+    assert await attempt(lambda: inbox.next(timeout=DAY), store, signals={inbox: ["hi"]}) == "hi"
+    with pytest.raises(Fail, match=r"was deleted.*--from-start"):
+        await attempt(lambda: inbox.next(timeout=DAY), store, signals={inbox: []})
+
+
+async def test_wrong_arguments_are_refused():
+    with pytest.raises(InvalidArgumentError, match="needs a list of messages"):
+        await child.local(None, signals={inbox: "hi"})
+    with pytest.raises(InvalidArgumentError, match="message_id is for a Mailbox"):
+        await child.handle("t-1").send(Signal("verdict", str), "good", message_id="1")

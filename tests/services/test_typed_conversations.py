@@ -1,0 +1,220 @@
+"""Concurrent waits, mailboxes and a flow's status, through a worker and the client port."""
+
+import asyncio
+from collections import Counter
+from datetime import timedelta
+
+import pytest
+
+from gaia_grpc.app import Mailbox, Signal, sleep, step
+from gaia_grpc.client import Client, Retry, current_job
+from gaia_grpc.client.tasks import TasksApi
+from gaia_grpc.errors import (
+    FailedPreconditionError,
+    FieldViolation,
+    InvalidArgumentError,
+    ResourceExhaustedError,
+    TaskFailedError,
+)
+from gaia_grpc.testing import Cluster
+from tests.client.test_typed_waits import race
+from tests.services.test_typed_tasks import Rig, rig  # noqa: F401 - a fixture
+from tests.services.test_typed_waits import DAY_S, blocked, verdict
+from tests.support.served_peer import TIMEOUT_S
+
+# ruff: noqa: F811 - the fixture is imported
+
+inbox, withdrawn = Mailbox("inbox", str), Signal("withdrawn", None)
+
+
+@pytest.fixture
+def chat(rig):
+    async def answer(question: str) -> str:
+        rig.calls[question] += 1
+        if question.endswith("!") and rig.calls[question] == 1:
+            raise ConnectionError("HTTP 503")
+        current_job().write(f"[{question}]")
+        return question.upper()
+
+    @rig.app.flow("chat")
+    async def chat(_: None) -> list[str]:
+        answers = []
+        while (question := await inbox.next(timeout=DAY_S)) != "bye":
+            answers.append(await step(f"answer-{len(answers)}", answer, question))
+        return answers
+
+    return chat
+
+
+async def test_a_signal_ends_a_race_at_once_and_a_wait_is_no_error_for_a_hook(rig):
+    @rig.app.around_attempt
+    def hook(_):
+        yield
+        rig.calls["ended without an error"] += 1
+
+    @rig.app.flow("either")
+    async def either(_: None) -> list[str]:
+        return await race(**{each.name: each.wait(timeout=DAY_S) for each in (verdict, withdrawn)})
+
+    async with rig.worker():
+        handle = await either.enqueue(None)
+        await blocked(rig, handle.task_id)
+        await handle.send(withdrawn, None)
+        assert await handle.result(timeout=TIMEOUT_S) == ["withdrawn"]
+    assert rig.calls["ended without an error"] == 2
+
+
+@pytest.mark.twin_only
+async def test_each_reminder_goes_out_in_time_and_no_open_wait_is_added_again(rig, monkeypatch):
+    added, add_wait = Counter(), TasksApi.add_wait
+
+    def count(*arguments, **names):
+        added[names["sleep"] or names["signal"]] += 1
+        return add_wait(*arguments, **names)
+
+    async def remind():
+        for day in range(3):
+            if await sleep(f"day-{day}", 1, unless=verdict):
+                await step(f"remind-{day}", rig.calls.update, ["mail"])
+
+    @rig.app.flow("review")
+    async def review(_: None) -> str | None:
+        return (await asyncio.gather(remind(), verdict.wait(timeout=DAY_S)))[1]
+
+    monkeypatch.setattr(TasksApi, "add_wait", count)
+    async with rig.worker():
+        handle = await review.enqueue(None)
+        for day in range(2):
+            await blocked(rig, handle.task_id)
+            assert rig.calls["mail"] == day
+            rig.node.advance(1_000)
+        await blocked(rig, handle.task_id)
+        await handle.send(verdict, "good")
+        assert (await handle.result(timeout=TIMEOUT_S), rig.calls["mail"]) == ("good", 2)
+    assert added == Counter(["verdict", "day-0", "day-1", "day-2"])
+
+
+@pytest.mark.twin_only
+async def test_a_map_without_room_tries_again_beside_an_open_wait(rig, monkeypatch):
+    @rig.app.task("child")
+    async def child(_: None) -> None:
+        pass
+
+    @rig.app.flow("flow")
+    async def flow(_: None) -> list[str]:
+        return await race(stop=withdrawn.wait(timeout=DAY_S), work=child.map("work", [None]))
+
+    async def refuse(*_):
+        raise ResourceExhaustedError("the queue is full")
+
+    monkeypatch.setattr("gaia_grpc.client._typed._children.Children.start", refuse)
+    async with rig.worker():
+        handle = await flow.enqueue(None)
+        while (state := (await handle.status()).state) in ("PENDING", "CLAIMED"):
+            pass
+    assert state == "SCHEDULED"
+
+
+@pytest.mark.parametrize("has_backlog", [False, True])
+async def test_a_chat_outlives_its_retries_and_a_reader_gets_each_answer_once(
+    rig, chat, has_backlog
+):
+    async def read():
+        return [(each.text, each.restarted) async for each in handle.output()]
+
+    questions = [f"{at}!" for at in range(6)]
+    task = await rig.start(chat, None)
+    for each in questions * has_backlog:
+        await rig.tasks.send_message(task, "inbox", f'"{each}"'.encode(), message_id=each[0])
+    async with rig.worker():
+        handle = chat.handle(task.task_id)
+        reading = asyncio.create_task(read())
+        for each in (*questions, "bye"):
+            await blocked(rig, handle.task_id)
+            await handle.send(inbox, each, message_id=each[0])
+        assert await handle.result(timeout=TIMEOUT_S) == questions
+        texts, restarts = zip(*await reading, strict=True)
+        assert (await handle.status()).unread_messages == 0
+    assert ("".join(texts), any(restarts)) == ("".join(f"[{at}]" for at in questions), False)
+
+
+async def test_a_flow_that_only_sleeps_and_fails_still_ends(rig):
+    @rig.app.flow("flow")
+    async def flow(_: None) -> None:
+        await sleep("pause", 0)
+        raise Retry(from_start=True)
+
+    async with rig.worker():
+        handle = await flow.enqueue(None)
+        async with asyncio.timeout(TIMEOUT_S):
+            while (await handle.status()).state != "FAILED":
+                if hasattr(rig.node, "advance"):
+                    rig.node.advance(1)
+        assert (await rig.tasks.get(handle.task_id)).task.retry_count == 4
+
+
+async def test_a_message_after_the_last_read_one_is_reported(rig, chat, caplog):
+    task = await rig.start(chat, None)
+    for each in (b'"a"', b'"bye"', b'"wait"'):
+        await rig.tasks.send_message(task, "inbox", each)
+    async with rig.worker():
+        handle = chat.handle(task.task_id)
+        assert await handle.result(timeout=TIMEOUT_S) == ["A"]
+        assert (await handle.status()).unread_messages == 1
+        with pytest.raises(FailedPreconditionError, match="COMPLETED"):
+            await handle.send(inbox, "hello?")
+    assert f"flow {task.task_id} ends without having read 1 of its messages" in caplog.messages
+
+
+async def test_a_flow_is_found_by_its_key_and_shows_what_it_does(rig):
+    @rig.app.task("other")
+    async def other(_: None) -> None:
+        pass
+
+    @rig.app.flow("review")
+    async def review(_: None) -> None:
+        current_job().progress(0.5)
+        await step("draft", int)
+        await race(a=sleep("pause", DAY_S), b=verdict.wait(timeout=9), c=inbox.next(timeout=DAY_S))
+
+    async with rig.worker():
+        task_id = (await review.enqueue(None, idempotency_key="essay-7")).task_id
+        await blocked(rig, task_id)
+        assert (await review.find("essay-8"), await other.find("essay-7")) == (None, None)
+        handle = await asyncio.to_thread(review.find_blocking, "essay-7")
+        status = await asyncio.to_thread(handle.status_blocking)
+        assert (handle.task_id, status) == (task_id, await handle.status())
+    assert (status.state, status.progress, status.steps) == ("BLOCKED", 0.5, ("draft",))
+    waits = {(each.kind, each.name): each.until for each in status.waits}
+    assert waits.keys() == {("sleep", "pause"), ("signal", "verdict"), ("mailbox", "inbox")}
+    difference = waits["sleep", "pause"] - waits["signal", "verdict"]
+    assert timedelta(hours=23) < difference < timedelta(hours=25)
+
+
+async def test_a_peer_that_knows_no_mailboxes_says_so(rig, monkeypatch):
+    async def refuse(*_, **__):
+        raise InvalidArgumentError("signal is required", [FieldViolation("signal", "is required")])
+
+    with pytest.raises(InvalidArgumentError, match="mailbox"):
+        await rig.tasks.send_message("t-1", "a/b", b"1")
+    monkeypatch.setattr(type(rig.client.connection), "call", refuse)
+    with pytest.raises(FailedPreconditionError, match="once every peer is upgraded"):
+        await rig.tasks.send_message("t-1", "inbox", b"1")
+
+
+@pytest.mark.e2e
+async def test_below_its_level_a_mailbox_is_refused_with_the_remedy():
+    held = {"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": "29"}
+    async with Cluster(1, environment=held) as cluster, Client.connect(cluster.addresses) as client:
+        old = Rig(client)
+
+        @old.app.flow("chat")
+        async def chat(_: None) -> str:
+            return await inbox.next(timeout=DAY_S)
+
+        async with old.worker():
+            handle = await chat.enqueue(None)
+            with pytest.raises(FailedPreconditionError, match="once every peer is upgraded"):
+                await handle.send(inbox, "hi")
+            with pytest.raises(TaskFailedError, match="feature level 30, requeue the flow"):
+                await handle.result(timeout=TIMEOUT_S)

@@ -1,0 +1,241 @@
+"""What wakes a flow, and what its waits do to its retries, its age and its output."""
+
+import pytest
+
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
+from tests.state.snapshot_checks import restored, whole
+from tests.state.tasks.small_queue import LARGE
+from tests.state.tasks.test_signals import DAY_MS, HOUR_MS, WaitLog
+
+LEVELS = pytest.mark.parametrize("is_new", [False, True])
+
+
+def log_at(is_new, *settings):
+    return WaitLog(("task.retry_base", "0ms"), *settings, level=CONVERSATION_LEVEL - (not is_new))
+
+
+@pytest.fixture
+def log():
+    return log_at(True)
+
+
+def start_map(log, flow, name, count=1):
+    tasks = [{"task_type": name, "idempotency_key": f"{name}/{at}/f"} for at in range(count)]
+    log.do(enqueue_child_tasks=log.held(flow, tasks=tasks))
+
+
+def write(log, flow, data, offset=0):
+    return log.apply_fields(write_output=log.held(flow, offset=offset, data=data)).refusal.reason
+
+
+def read(log, task_id, after=None):
+    """Continues after an earlier piece."""
+    place = after and {"claim_token": after.claim_token, "offset": after.offset + len(after.data)}
+    return log.ask(watch_output={"task_id": task_id, **(place or {})}).watch_output
+
+
+def sleep(log, flow, name, length_ms=1):
+    """Returns the next claim."""
+    log.add_wait(flow, length_ms, sleep=name, signal="")
+    log.suspend(flow)
+    log.advance(length_ms)
+    return log.take("flow")
+
+
+@LEVELS
+@pytest.mark.parametrize("end", ["signal", "timeout", "map"])
+def test_each_end_beside_an_open_wait_wakes_the_flow_once(is_new, end):
+    log = log_at(is_new)
+    log.add_wait(flow := log.begin(), HOUR_MS)
+    log.add_wait(flow, DAY_MS, signal="withdrawn")
+    start_map(log, flow, "short", 2)
+    start_map(log, flow, "long")
+    log.suspend(flow)
+    log.complete(log.take("short"))
+    assert log.state(flow.task_id) == "BLOCKED"
+    if end == "signal":
+        log.send(flow.task_id)
+    elif end == "timeout":
+        log.advance(HOUR_MS)
+    else:
+        log.complete(log.take("short"))
+    assert log.state(flow.task_id) == ("PENDING" if is_new else "BLOCKED")
+    if is_new:
+        assert log.suspend(log.take("flow")) == "BLOCKED"
+
+
+def test_maps_wait_for_each_other_until_the_flow_adds_a_wait(log):
+    start_map(log, flow := log.begin(), "short")
+    start_map(log, flow, "long")
+    log.complete(log.take("short"))
+    assert log.suspend(flow) == "BLOCKED"
+    start_map(log, flow := log.begin(), "other")
+    log.complete(log.take("other"))
+    log.add_wait(flow)
+    log.machine = restored(whole(log.machine))
+    assert log.suspend(flow) == "PENDING"
+
+
+def test_an_early_signal_wakes_only_a_flow_that_may_have_missed_it(log):
+    log.add_wait(flow := log.begin())
+    log.send(flow.task_id, signal="during-the-run")
+    assert log.suspend(flow) == "PENDING"
+    assert log.suspend(log.take("flow")) == "BLOCKED"
+    log.send(flow.task_id, signal="later")
+    assert log.state(flow.task_id) == "BLOCKED"
+
+
+def test_a_wait_that_the_flow_gives_up_does_not_wake_it(log):
+    log.add_wait(flow := log.begin())
+    log.add_wait(flow, signal="withdrawn")
+    log.do(cancel_child_tasks=log.held(flow, idempotency_keys=["verdict//signal"]))
+    assert log.suspend(flow) == "BLOCKED"
+
+
+def test_a_requeued_flow_waits_for_its_children_despite_older_news(log):
+    start_map(log, flow := log.begin(), "part")
+    log.send(flow.task_id)
+    log.fail(child := log.take("part"), permanent=True)
+    log.fail(flow, f"{child.task_id} has failed", permanent=True)
+    log.do(requeue_task={"task_id": flow.task_id})
+    assert log.state(flow.task_id) == "BLOCKED"
+
+
+@LEVELS
+def test_an_open_wait_does_not_hold_up_a_flow_that_waits_for_room(is_new):
+    log = log_at(is_new)
+    log.add_wait(flow := log.begin())
+    assert log.suspend(flow, 10) == ("SCHEDULED" if is_new else "BLOCKED")
+    start_map(log, flow := log.begin(), "part")
+    log.add_wait(flow)
+    assert log.suspend(flow, 10) == "BLOCKED"
+
+
+@LEVELS
+def test_a_step_beside_an_open_wait_uses_the_failure_of_a_map(is_new):
+    log = log_at(is_new)
+    log.add_wait(flow := log.begin())
+    start_map(log, flow, "part")
+    log.fail(child := log.take("part"), permanent=True)
+    log.do(extend_claim=log.held(flow, checkpoint=b'{"step":"fallback","value":1}\n'))
+    log.fail(flow, permanent=True)
+    assert log.task(child.task_id).outcome_used == is_new
+
+
+@LEVELS
+@pytest.mark.parametrize("name", ["pause", "pause:after-3"])
+def test_retries_count_anew_after_a_wait_unless_a_retry_has_repeated_it(is_new, name):
+    log = log_at(is_new)
+    log.fail(log.begin())
+    assert sleep(log, log.take("flow"), name).retry_count == (not is_new or name != "pause")
+
+
+def test_a_wait_that_ends_during_a_run_counts_only_if_that_run_does_not_fail(log):
+    flow = log.begin()
+    for count in (1, 2):
+        log.add_wait(flow, 1, sleep=f"tick-{count}", signal="")
+        log.advance(1)
+        assert log.fail(flow).retry_count == count
+        flow = log.take("flow")
+    log.suspend(flow)
+    log.add_wait(flow := log.take("flow"))
+    assert flow.retry_count == 2
+    log.send(flow.task_id)
+    log.suspend(flow)
+    assert log.take("flow").retry_count == 0
+
+
+@LEVELS
+def test_a_sleep_gains_no_priority_for_its_flow_or_the_flows_above(is_new):
+    log = log_at(is_new)
+    start_map(log, outer := log.begin(), "flow")
+    log.suspend(outer)
+    inner = sleep(log, log.take("flow"), "night", HOUR_MS)
+    for flow in (inner, outer):
+        start_map(log, flow := inner if flow is inner else log.take("flow"), "part")
+        urgent = log.enqueue("part", priority=3)
+        first, second = log.take("part"), log.take("part")
+        assert (first.task_id == urgent) == is_new
+        for each in (first, second, flow):
+            log.complete(each)
+
+
+def test_a_map_keeps_the_age_of_its_flow(log):
+    start_map(log, flow := log.begin(), "part")
+    log.suspend(flow)
+    log.advance(HOUR_MS)
+    log.complete(log.take("part"))
+    log.enqueue("flow", priority=3)
+    assert log.take("flow").task_id == flow.task_id
+
+
+@LEVELS
+def test_the_output_of_a_waiting_flow_is_not_evicted(is_new):
+    log = log_at(is_new, ("task.max_mib", "16"))
+    write(log, flow := log.begin(), b"draft")
+    start_map(log, flow, "part")
+    log.suspend(flow)
+    for _ in range(20):
+        log.enqueue("large", payload=LARGE)
+        log.complete(log.take("large"))
+    assert read(log, flow.task_id).data == (b"draft" if is_new else b"")
+
+
+@LEVELS
+def test_a_reader_gets_what_each_run_writes_again_only_once(is_new):
+    log = log_at(is_new)
+    write(log, flow := log.begin(), b"one,")
+    piece = read(log, flow.task_id)
+    write(log, flow := sleep(log, flow, "first"), b"on")
+    log.fail(flow)
+    flow = log.take("flow")
+    assert write(log, flow, b"two", 4) == "OUTPUT_OFFSET"
+    for data, offset in ((b"o", 0), (b"on", 0), (b"e,two", 2)):
+        assert not write(log, flow, data, offset)
+    log.complete(flow)
+    piece = read(log, flow.task_id, piece)
+    assert (piece.restarted, piece.data) == ((False, b"two") if is_new else (True, b"one,two"))
+    if is_new:
+        log.check_snapshots()
+
+
+@pytest.mark.parametrize("change", ["other bytes", "fewer and wait", "fewer and complete"])
+def test_a_reader_begins_again_if_a_run_writes_something_else(log, change):
+    write(log, flow := log.begin(), b"one,two")
+    write(log, flow := sleep(log, flow, "first"), b"one,")
+    piece = read(log, flow.task_id)
+    assert piece.data == b"one,two"
+    if change == "other bytes":
+        write(log, flow, b"t2", 4)
+    else:
+        (log.suspend if change == "fewer and wait" else log.complete)(flow)
+    piece = read(log, flow.task_id, piece)
+    assert (piece.restarted, piece.data) == (
+        True,
+        b"one,t2" if change == "other bytes" else b"one,",
+    )
+    assert not read(log, flow.task_id, piece).restarted
+
+
+def test_only_what_a_run_has_written_can_be_kept_and_it_is_not_written_again(log):
+    write(log, flow := log.begin(), b"one,two")
+    write(log, flow := sleep(log, flow, "first"), b"one,")
+    for kept, reason in ((5, "INVALID_ARGUMENT"), (4, "")):
+        body = log.held(flow, checkpoint=b"1", kept_output_bytes=kept)
+        assert log.apply_fields(extend_claim=body).refusal.reason == reason
+    log.fail(flow)
+    assert not write(log, log.take("flow"), b"2", 4)
+    assert read(log, flow.task_id).data == b"one,2"
+
+
+def test_a_requeue_from_the_start_discards_the_output(log):
+    write(log, flow := log.begin(), b"one")
+    sleep(log, flow, "first")
+    log.cancel_and_requeue(flow.task_id, from_start=True)
+    assert read(log, log.take("flow").task_id).data == b""
+
+
+def test_output_that_is_written_again_has_the_same_limit():
+    log = log_at(True, ("task.max_output_kib", "1"))
+    write(log, flow := log.begin(), b"one")
+    assert write(log, sleep(log, flow, "first"), bytes(1_025)) == "OUTPUT_TOO_LARGE"

@@ -1,0 +1,124 @@
+"""Messages: signals that keep their order, and waits for the next one."""
+
+import pytest
+
+from gaia_grpc.common.task_parts import MAX_MAILBOX_BYTES, MAX_SIGNAL_BYTES
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
+from gaia_grpc.state.tasks import signals
+from tests.state.snapshot_checks import restored, whole
+from tests.state.tasks.flows import bulk
+from tests.state.tasks.test_signals import HOUR_MS, WaitLog
+
+
+class MailLog(WaitLog):
+    def post(self, task_id, message_id, value=b"yes", mailbox="chat"):
+        body = {"task_id": task_id, "mailbox": mailbox, "message_id": message_id, "value": value}
+        result = self.apply_fields(send_signal=body)
+        return result.refusal.reason or ("existing" if result.tasks.existing[0] else "stored")
+
+    def wait_for(self, flow, read_count, wait_index=0, mailbox="chat"):
+        names = {"mailbox": mailbox, "read_count": read_count, "wait_index": wait_index}
+        return self.apply_fields(
+            add_wait=self.held(flow, duration_ms=HOUR_MS, **names)
+        ).refusal.reason
+
+
+@pytest.fixture
+def log():
+    return MailLog(("task.retry_base", "0ms"))
+
+
+def test_each_id_is_stored_once_and_in_order(log):
+    flow_id = log.enqueue("flow")
+    sent = ("b", b"yes"), ("a", b"yes"), ("b", b"yes"), ("b", b"no")
+    outcomes = [log.post(flow_id, *each) for each in sent]
+    assert outcomes == ["stored", "stored", "existing", "SIGNAL_ALREADY_SENT"]
+    assert list(log.waits(flow_id)) == ["chat/b//message", "chat/a//message"]
+    log.complete(log.take("flow"))
+    assert [log.post(flow_id, each) for each in "ac"] == ["existing", "TASK_FINISHED"]
+
+
+def test_only_the_next_message_of_its_mailbox_ends_a_wait(log):
+    log.wait_for(flow := log.begin(), 1)
+    log.suspend(flow)
+    log.post(flow.task_id, "a")
+    for each in "ab":
+        log.post(flow.task_id, each, mailbox="other")
+    log.send(flow.task_id, signal="chat")
+    assert "waits for a message in chat until" in log.explain(flow.task_id).explanation
+    log.post(flow.task_id, "b")
+    assert log.waits(flow.task_id)["chat/1/0//signal"] == ("COMPLETED", b"1")
+    assert log.state(flow.task_id) == "PENDING"
+    log.check_snapshots()
+
+
+def test_a_timeout_closes_nothing_and_keeps_its_result(log):
+    log.wait_for(flow := log.begin(), 0)
+    log.suspend(flow)
+    log.advance(HOUR_MS)
+    assert log.post(flow.task_id, "a") == "stored"
+    flow = log.take("flow")
+    for index in (0, 1):
+        log.wait_for(flow, 0, index)
+    assert [log.waits(flow.task_id)[f"chat/0/{at}//signal"][1] for at in (0, 1)] == [b"", b"1"]
+
+
+def test_only_a_newly_read_message_makes_the_retries_count_anew(log):
+    log.post((flow := log.begin()).task_id, "a")
+    counts = []
+    for read_count in (1, 1, 0, 0):
+        log.wait_for(flow, read_count)
+        counts.append(log.fail(flow).retry_count)
+        flow = log.take("flow")
+    assert counts == [1, 2, 1, 2]
+
+
+def test_unread_messages_are_counted_even_after_they_were_removed(log):
+    flow = log.begin()
+    for mailbox, ids in (("chat", "abcde"), ("other", "a")):
+        for each in ids:
+            log.post(flow.task_id, each, mailbox=mailbox)
+    log.wait_for(flow, 7, mailbox="empty")
+    for read_count in (2, 0):
+        log.wait_for(flow, read_count)
+    assert log.task(flow.task_id).unread_messages == 4
+    log.complete(flow)
+    for state in ("COMPLETED", "CANCELLED"):
+        bulk(log, "DELETE", task_type="gaia wait", state=f"TASK_STATE_{state}")
+    assert (log.task(flow.task_id).child_count, log.task(flow.task_id).unread_messages) == (0, 4)
+    assert not log.tasks()._store.children.mailboxes._by_scope
+    log.machine = restored(whole(log.machine))
+    assert log.task(flow.task_id).unread_messages == 4
+
+
+def test_a_requeue_keeps_the_messages_unless_it_is_from_the_start(log):
+    log.post(flow_id := log.enqueue("flow"), "a")
+    for from_start in (False, True):
+        log.cancel_and_requeue(flow_id, from_start=from_start)
+        assert log.task(flow_id).unread_messages == (not from_start)
+    assert log.post(flow_id, "a", b"no") == "stored"
+
+
+def test_a_full_mailbox_refuses_for_good(log, monkeypatch):
+    flow_id, count = log.enqueue("flow"), MAX_MAILBOX_BYTES // MAX_SIGNAL_BYTES
+    assert {log.post(flow_id, str(at), bytes(MAX_SIGNAL_BYTES)) for at in range(count)} == {
+        "stored"
+    }
+    body = {"task_id": flow_id, "mailbox": "chat", "message_id": "more", "value": b"1"}
+    refusal = log.apply_fields(send_signal=body).refusal
+    assert (refusal.reason, refusal.retry_after_ms) == ("MAILBOX_FULL", 0)
+    monkeypatch.setattr(signals, "MAX_MESSAGES", 2)
+    outcomes = [log.post(flow_id, each, mailbox="small") for each in "abca"]
+    assert outcomes == ["stored", "stored", "MAILBOX_FULL", "existing"]
+
+
+def test_a_name_or_id_can_not_forge_a_key(log):
+    flow = log.begin()
+    reasons = log.post(flow.task_id, "a/b"), log.post(flow.task_id, "a", mailbox="chat/x")
+    assert {*reasons, log.wait_for(flow, 0, mailbox="chat/x")} == {"INVALID_ARGUMENT"}
+
+
+def test_mailboxes_need_their_level():
+    log = MailLog(level=CONVERSATION_LEVEL - 1)
+    flow = log.begin()
+    assert {log.post(flow.task_id, "a"), log.wait_for(flow, 0)} == {"FEATURE_LEVEL"}
