@@ -76,10 +76,7 @@ class StudentLimits:
             return is_allowed
         now_ms = self._store.clock_ms(alert.timeline_id)
         levels = [each.level for each in self._windows(alert) if each.level is not None]
-        return all(self._allows(each, alert, now_ms, gap_ms) for each in levels) and not any(
-            record.push_wait and record.severity >= alert.severity
-            for record, _ in self.others(alert)
-        )
+        return all(self._allows(each, alert, now_ms, gap_ms) for each in levels)
 
     def _allows(self, level: Level, alert: alert_pb2.Alert, now_ms: int, gap_ms: int) -> bool:
         if not level.pushed:

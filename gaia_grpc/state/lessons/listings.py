@@ -52,7 +52,7 @@ def follow_listing(
             # She may have been listed for a while, by another alert.
             known.start_ms = max(alert.listed_at_ms or now_ms, row.first_ms)
             visits_ms = [at_ms for at_ms, _ in row.visits if at_ms >= known.start_ms]
-            known.visit_ms = min(visits_ms, default=0) if known.start_ms < now_ms else 0
+            known.visit_ms = min(visits_ms, default=0)
         elif alert.severity < MEDIUM <= known.severity:
             _end(row, known, alert, now_ms, mute_ms)
         known.severity = max(known.severity, alert.severity)
@@ -61,7 +61,7 @@ def follow_listing(
 def _end(row: Row, known: RowAlert, alert: alert_pb2.Alert, at_ms: int, mute_ms: int) -> None:
     known.end_ms = max(at_ms, known.start_ms)
     known.muted = alert.muted_until_ms > at_ms and any(
-        visit_ms <= known.start_ms and at_ms < visit_ms + mute_ms for visit_ms, _ in row.visits
+        at_ms < visit_ms + mute_ms for visit_ms, _ in row.visits
     )
 
 

@@ -16,6 +16,7 @@ from tests.state.alerts.answering import (
 )
 from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.metrics.scenario import run
+from tests.state.snapshot_checks import whole
 
 PINNED = {
     0: "736bd6948e01433419b18147b588ccfa2c6a803ae4dade1fc3ec9ae9fd5e7e2b",
@@ -89,3 +90,21 @@ def test_a_released_level_gives_the_events_and_work_estimates_of_its_release(lev
     found = [each.SerializeToString(deterministic=True) for each in events(lesson)]
     assert len(found) > 30
     assert (sha256(b"".join(found)).hexdigest()[:16], lesson.work_us) == PINNED_SPELLS[level, seed]
+
+
+def digest_after_visits_and_a_move(seed):
+    lesson = lesson_with_spells(seed, 29)
+    for app, classroom_id in (("a", ROOM), ("b", ROOM), ("a", "6a")):
+        answer(lesson, "xxxxx" + "o" * 12, app=app, classroom_id=classroom_id)
+        act(lesson, "record_intervention", lesson.alerts()[0], student_id="ana", kind="help")
+    lesson.do(end_lesson={"classroom_id": ROOM})
+    return sha256(whole(lesson.machine)).hexdigest()[:16]
+
+
+PINNED_STATES = {3: "d793cc46b125bf4d", 4: "3943e8ee8c8eab0c"}
+"""By seed, at level 29. Made by 0.9.0. Never change these."""
+
+
+@pytest.mark.parametrize("seed", PINNED_STATES)
+def test_a_released_level_stores_the_records_and_limits_of_its_release(seed):
+    assert digest_after_visits_and_a_move(seed) == PINNED_STATES[seed]

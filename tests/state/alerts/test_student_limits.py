@@ -155,12 +155,13 @@ def test_a_second_app_is_pushed_only_for_a_higher_severity():
     assert pushes(lesson, student_id="ana") == [HIGH, CRITICAL]
 
 
-def test_the_end_of_a_snooze_pushes_only_the_most_severe_alert():
+@pytest.mark.parametrize("order", [list, reversed])
+def test_the_end_of_a_snooze_pushes_only_the_most_severe_alert(order):
     lesson = two_apps(("alert.push_again_after", "0ms"))
     answer(lesson, "xxxxx")
     answer(lesson, "x" * 8, app="math")
     before = len(pushes(lesson))
-    for alert in reversed(lesson.alerts()):
+    for alert in order(lesson.alerts()):
         act(lesson, "snooze_alert", alert, duration_ms=10_000)
         lesson.advance(200)
     wait(lesson, 15)
@@ -227,6 +228,24 @@ def test_a_second_teacher_is_called_once_for_one_listing():
     answer(lesson, "xxxxx")
     wait(lesson, 60)
     answer(lesson, "x" * 8, app="math")
+    answer(lesson, "xxx", app="music")
     wait(lesson, 125)
     assert [each.pushed for each in events(lesson) if each.alert.escalated_at_ms].count(True) == 1
     assert lesson.changes().count("ESCALATED") == 2
+
+
+def test_an_escalation_does_not_delay_the_push_of_a_higher_severity():
+    lesson = two_apps()
+    answer(lesson, "xxxxx")
+    wait(lesson, 120)
+    answer(lesson, "x" * 8)
+    assert ("ESCALATED" in lesson.changes(), pushes(lesson)) == (True, [HIGH, CRITICAL])
+
+
+def test_an_alert_that_waits_for_no_push_does_not_replace_the_one_after_a_snooze():
+    lesson = two_apps()
+    answer(lesson, "xxxxx")
+    answer(lesson, "x" * 8, app="math")
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=10_000)
+    wait(lesson, 10)
+    assert pushes(lesson) == [HIGH, HIGH]

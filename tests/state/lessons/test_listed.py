@@ -216,3 +216,44 @@ def test_an_action_on_a_low_alert_answers_only_a_recent_spell(action, minutes, i
     answer(lesson, "oooox" * 4 * minutes, every_s=3)
     action(lesson)
     assert [each.unanswered for each in row(lesson).alerts] == [not is_answered]
+
+
+def test_a_visit_that_names_an_ended_alert_counts_however_late_it_is_noted():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    fell_ms = recover(lesson)
+    wait(lesson, 500)
+    act(lesson, "record_intervention", *lesson.alerts(), student_id="ana", kind="help")
+    assert [(each.end_ms, each.visit_ms) for each in row(lesson).alerts] == [
+        (fell_ms, lesson.now_ms)
+    ]
+
+
+def test_a_later_alert_of_a_spell_takes_the_first_visit_of_that_spell():
+    lesson = with_low_alert()
+    times_ms = []
+    for marks in ("", "xxx", ""):
+        answer(lesson, marks, app="math")
+        lesson.advance(1_000)
+        lesson.do(record_intervention=VISIT)
+        times_ms.append(lesson.now_ms)
+    answer(lesson, "xxxxx")
+    assert [each.visit_ms for each in row(lesson).alerts] == [times_ms[1]] * 2
+
+
+def test_a_visit_that_muted_nothing_does_not_answer_a_later_spell():
+    lesson = with_low_alert()
+    lesson.do(record_intervention=VISIT)
+    answer(lesson, "xxxxx")
+    assert end(lesson).not_reached
+
+
+def test_an_alert_that_rises_again_within_one_listing_goes_on_in_its_entry():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx", app="math")
+    answer(lesson, "h" * 20)
+    recover(lesson)
+    lesson.do(snooze_alert={"alert_id": "alert-1", "teacher_id": "kim", "duration_ms": 1})
+    assert [bool(each.end_ms) for each in row(lesson).alerts] == [True, False]
+    answer(lesson, "xxxxx")
+    assert [(each.end_ms, each.severity) for each in row(lesson).alerts] == [(0, HIGH)] * 2
