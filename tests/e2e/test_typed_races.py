@@ -174,7 +174,8 @@ async def run_with_replay(rig, body):
 async def test_a_race_has_the_winner_of_plain_python_in_each_run(rig, name, caplog):
     expected = await asyncio.to_thread(plain_result, RACES[name])
     task, results = await run_with_replay(rig, RACES[name])
-    assert (task.last_error, results) == ("", [expected] * 2)
+    # A wait that ends during a run wakes the flow, perhaps before the last sleep has ended.
+    assert (task.last_error, results) in [("", [expected] * runs) for runs in (2, 3)]
     assert JSON.decode(task.result) == expected
     assert "in vain" not in caplog.text
 

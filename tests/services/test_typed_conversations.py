@@ -1,12 +1,15 @@
 """Concurrent waits, mailboxes and a flow's status, through a worker and the client port."""
 
 import asyncio
+import os
+import subprocess
 from collections import Counter
+from contextlib import closing
 from datetime import timedelta
 
 import pytest
 
-from gaia_grpc.app import Mailbox, Signal, sleep, step
+from gaia_grpc.app import App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Client, Retry, current_job
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import (
@@ -20,6 +23,7 @@ from gaia_grpc.testing import Cluster
 from tests.client.test_typed_waits import race
 from tests.services.test_typed_tasks import Rig, rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked, verdict
+from tests.support.forked_commands import gaia_program
 from tests.support.served_peer import TIMEOUT_S
 
 # ruff: noqa: F811 - the fixture is imported
@@ -175,7 +179,9 @@ async def test_a_flow_is_found_by_its_key_and_shows_what_it_does(rig):
     async def review(_: None) -> None:
         current_job().progress(0.5)
         await step("draft", int)
-        await race(a=sleep("pause", DAY_S), b=verdict.wait(timeout=9), c=inbox.next(timeout=DAY_S))
+        await race(
+            a=sleep("pause", 2 * DAY_S), b=verdict.wait(timeout=DAY_S), c=inbox.next(timeout=DAY_S)
+        )
 
     async with rig.worker():
         task_id = (await review.enqueue(None, idempotency_key="essay-7")).task_id
@@ -218,3 +224,32 @@ async def test_below_its_level_a_mailbox_is_refused_with_the_remedy():
                 await handle.send(inbox, "hi")
             with pytest.raises(TaskFailedError, match="feature level 30, requeue the flow"):
                 await handle.result(timeout=TIMEOUT_S)
+
+
+@pytest.mark.e2e
+async def test_a_caller_finds_its_chat_sends_to_it_and_reads_its_status(tmp_path):
+    async with Cluster(1, secure=True) as cluster, cluster.client() as client:
+        add = "access", "add", "site", "--role=caller", "--task-type=chat", f"--to={tmp_path}"
+        words = [gaia_program(), *add]
+        variables = os.environ | {
+            "GAIA_CREDENTIALS": str(cluster.credentials),
+            "GAIA_CLUSTER": cluster.addresses[0],
+        }
+        await asyncio.to_thread(subprocess.run, words, env=variables, check=True)
+        secure = Rig(client)
+
+        @secure.app.flow("chat")
+        async def chat(_: None) -> None:
+            await step("answer", len, await inbox.next(timeout=DAY_S))
+            await verdict.wait(timeout=DAY_S)
+
+        with closing(App(cluster.addresses, credentials=str(tmp_path / "site.json"))) as site:
+            remote = site.remote("chat", None, None)
+            await remote.enqueue(None, idempotency_key="ana")
+            await secure.start(chat, None, idempotency_key="ana")
+            handle = await remote.find("ana")
+            await handle.send(inbox, "hi")
+            async with secure.worker():
+                await blocked(secure, handle.task_id)
+                status = await handle.status()
+    assert (status.steps, [each.name for each in status.waits]) == (("answer",), ["verdict"])

@@ -64,6 +64,18 @@ def test_each_end_beside_an_open_wait_wakes_the_flow_once(is_new, end):
         assert log.suspend(log.take("flow")) == "BLOCKED"
 
 
+def test_a_flow_from_before_the_upgrade_wakes_at_the_next_end():
+    log = log_at(False)
+    flow = log.begin()
+    for name in ("before", "after", "never"):
+        log.add_wait(flow, signal=name)
+    log.suspend(flow)
+    log.send(flow.task_id, signal="before")
+    log.do(raise_feature_level={"level": CONVERSATION_LEVEL})
+    log.send(flow.task_id, signal="after")
+    assert log.state(flow.task_id) == "PENDING"
+
+
 def test_maps_wait_for_each_other_until_the_flow_adds_a_wait(log):
     start_map(log, flow := log.begin(), "short")
     start_map(log, flow, "long")
