@@ -116,8 +116,8 @@ class StudentLimits:
         if (window := self._window(timeline_id, key)) is not None:
             self._clear(window)
 
-    def end_lesson(self, classroom_id: str, student_id: str) -> None:
-        """Lets a student begin the next lesson without the limit and the mute of this one."""
+    def reset(self, classroom_id: str, student_id: str) -> None:
+        """Ends a student's limit and mute, because each lesson has its own."""
         if self._context.feature_level >= LISTINGS_LEVEL:
             for window in self._timelines.live.windows_in(classroom_id, student_id):
                 self._clear(window)

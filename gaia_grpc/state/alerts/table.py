@@ -56,7 +56,7 @@ class AlertsTable:
         self._timers = TimelineTimers(context)
         self._store = AlertStore(context, timelines, self._timers, classrooms.teachers_of)
         episodes = Episodes()
-        limits = self._limits = StudentLimits(context, timelines, self._store, episodes)
+        limits = self.limits = StudentLimits(context, timelines, self._store, episodes)
         self._notifier = AlertNotifier(context, self._store, classrooms, self._timers, limits)
         self._model = ModelSeverities(context, timelines, self._timers, rates)
         self._episode_alerts = EpisodeAlerts(
@@ -195,7 +195,7 @@ class AlertsTable:
             record = self._store.get(episode.number) if is_over else None
             if record is not None and record.message().classroom_id == classroom_id:
                 self._episode_alerts.resolve(record, "", "the lesson has ended")
-        self._limits.end_lesson(classroom_id, student_id)
+        self.limits.reset(classroom_id, student_id)
 
     # --- commands
 

@@ -191,7 +191,11 @@ class LessonTable:
             book, found = self._lesson_of(classroom_id, time_ms, silence_ms)
             if found is not lesson:
                 lesson, left = found, left - self._weigh(found, book)
+                is_joining = found is book.lessons[-1] and found.place_of(key[0]) is None
                 row = self.store.row(book, found, key[0], time_ms)
+                if is_joining and row is not None:
+                    # Her last lesson may have ended by silence.
+                    self._alerts.limits.reset(classroom_id, key[0])
                 if left < 0:
                     found.incomplete = True
                     return

@@ -201,13 +201,24 @@ def test_a_push_that_waits_counts_for_her_other_alerts(marks, wanted):
     assert pushes(lesson, student_id="ana") == wanted
 
 
-def test_the_next_lesson_has_neither_the_mute_nor_the_limit():
+def end_lesson(lesson):
+    assert lesson.do(end_lesson={"classroom_id": ROOM}).lesson_end.ended
+
+
+def note_visit_after_the_end(lesson):
+    end_lesson(lesson)
+    wait(lesson, 200)
+    act(lesson, VISIT[0], *lesson.alerts(), **VISIT[1])
+
+
+@pytest.mark.parametrize("end", [end_lesson, note_visit_after_the_end, lambda it: wait(it, 660)])
+def test_the_next_lesson_has_neither_the_mute_nor_the_limit(end):
     lesson = two_apps(*NO_PATTERNS)
     answer(lesson, "xxxxx")
     act(lesson, "snooze_alert", *standing(lesson), duration_ms=3_600_000)
     answer(lesson, "o" * 30)
     before = len(lesson.entries)
-    assert lesson.do(end_lesson={"classroom_id": ROOM}).lesson_end.ended
+    end(lesson)
     answer(lesson, "xxxxx", app="math")
     assert (mutes(lesson, app="math"), pushes(lesson)) == ([0], [HIGH, HIGH])
     check_frozen(lesson.entries, before, lambda: 0)
@@ -249,3 +260,17 @@ def test_an_alert_that_waits_for_no_push_does_not_replace_the_one_after_a_snooze
     act(lesson, "snooze_alert", *standing(lesson), duration_ms=10_000)
     wait(lesson, 10)
     assert pushes(lesson) == [HIGH, HIGH]
+
+
+def test_late_metrics_of_an_earlier_lesson_leave_the_mute():
+    lesson = two_apps()
+    then_ms = lesson.now_ms
+    wait(lesson, 660)
+    answer(lesson, "xxx")
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=MUTE_MS)
+    until_ms = lesson.now_ms + MUTE_MS
+    lesson.publish([("correct", 1, then_ms)])
+    wait(lesson, 150)
+    assert standing(lesson) == []
+    answer(lesson, "xxxxx")
+    assert mutes(lesson) == [until_ms]
