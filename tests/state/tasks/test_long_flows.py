@@ -97,6 +97,16 @@ def test_an_early_signal_wakes_only_a_flow_that_may_have_missed_it(log):
     assert log.state(flow.task_id) == "BLOCKED"
 
 
+def test_a_later_end_of_a_map_does_not_hide_that_of_a_wait(log):
+    log.add_wait(flow := log.begin())
+    start_map(log, flow, "short")
+    start_map(log, flow, "long")
+    log.send(flow.task_id)
+    log.complete(log.take("short"))
+    assert log.suspend(flow) == "PENDING"
+    log.check_snapshots()
+
+
 def test_a_wait_that_the_flow_gives_up_does_not_wake_it(log):
     log.add_wait(flow := log.begin())
     log.add_wait(flow, signal="withdrawn")
@@ -172,6 +182,17 @@ def test_a_sleep_gains_no_priority_for_its_flow_or_the_flows_above(is_new):
             log.complete(each)
 
 
+def test_a_flow_above_that_is_already_in_the_queue_keeps_its_place(log):
+    start_map(log, outer := log.begin(), "inner")
+    log.do(release_task=log.held(outer))
+    log.add_wait(inner := log.take("inner"))
+    log.suspend(inner)
+    log.advance(HOUR_MS)
+    log.enqueue("flow", priority=3)
+    assert log.take("flow").task_id == outer.task_id
+    log.check_snapshots()
+
+
 def test_a_map_keeps_the_age_of_its_flow(log):
     start_map(log, flow := log.begin(), "part")
     log.suspend(flow)
@@ -227,6 +248,20 @@ def test_a_reader_begins_again_if_a_run_writes_something_else(log, change):
         b"one,t2" if change == "other bytes" else b"one,",
     )
     assert not read(log, flow.task_id, piece).restarted
+    size_bytes = log.tasks().size_bytes()
+    log.machine = restored(whole(log.machine))
+    assert log.tasks().size_bytes() == size_bytes
+
+
+def test_the_output_stays_from_the_first_wait_on_even_without_a_release(log):
+    write(log, flow := log.begin(), b"one")
+    piece = read(log, flow.task_id)
+    for _ in range(2):
+        log.add_wait(flow)
+        log.fail(flow)
+        flow = log.take("flow")
+    assert not read(log, flow.task_id, piece).restarted
+    assert read(log, flow.task_id).data == b"one"
 
 
 def test_only_what_a_run_has_written_can_be_kept_and_it_is_not_written_again(log):

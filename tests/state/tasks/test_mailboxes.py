@@ -78,6 +78,7 @@ def test_unread_messages_are_counted_even_after_they_were_removed(log):
     for mailbox, ids in (("chat", "abcde"), ("other", "a")):
         for each in ids:
             log.post(flow.task_id, each, mailbox=mailbox)
+    log.add_wait(flow)
     log.wait_for(flow, 7, mailbox="empty")
     for read_count in (2, 0):
         log.wait_for(flow, read_count)
@@ -110,6 +111,13 @@ def test_a_full_mailbox_refuses_for_good(log, monkeypatch):
     monkeypatch.setattr(signals, "MAX_MESSAGES", 2)
     outcomes = [log.post(flow_id, each, mailbox="small") for each in "abca"]
     assert outcomes == ["stored", "stored", "MAILBOX_FULL", "existing"]
+
+
+def test_a_full_queue_refuses_messages():
+    log = MailLog(("task.max_mib", "16"))
+    flow_id, value = log.enqueue("flow"), bytes(MAX_SIGNAL_BYTES)
+    outcomes = [log.post(flow_id, str(at), value, f"box-{at // 50}") for at in range(330)]
+    assert (outcomes[200], outcomes[-1]) == ("stored", "QUEUE_FULL")
 
 
 def test_a_name_or_id_can_not_forge_a_key(log):
