@@ -69,6 +69,23 @@ def evictions():
     return log
 
 
+def conversations():
+    log = Log()
+    session, chat = _worker(log, "w"), log.enqueue("chat")
+    for read_count, output in enumerate((b"one", b"one,two", b"one,2")):
+        held = log.held(task := _take(log, session, "chat"))
+        log.do(write_output=held | {"data": output})
+        wait = {"mailbox": "inbox", "read_count": read_count, "duration_ms": 9_000}
+        log.do(add_wait=held | wait)
+        message = {"mailbox": "inbox", "message_id": str(read_count), "value": b"1"}
+        log.do(send_signal={"task_id": chat} | message)
+        if read_count < 2:
+            log.do(release_task=held | {"wait_for_children": True})
+    log.complete(task)
+    log.advance(15 * DAY)
+    return log
+
+
 def flows():
     log = Log()
     session, root = _worker(log, "w"), log.enqueue("root")
@@ -286,6 +303,6 @@ def invitations():
 
 
 RARE_LOGS = (
-    *(attempts, evictions, flows, limits, calls, schedules),
+    *(attempts, evictions, flows, conversations, limits, calls, schedules),
     *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),
 )
