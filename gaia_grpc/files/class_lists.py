@@ -57,7 +57,7 @@ def read_class_list(name: str, data: bytes, answer: Answer = _NO_ANSWER) -> Clas
             text, note = grids.text_of(source)
             text = _with_tabs(text)
             grid = grids.text_grid(text, source.name, _score)
-            grid = grid if _score(grid.rows) else _as_list(text, grid)
+            grid = grid if _score(grid.rows) else _as_list(text, grid, answer)
             grid.note = note
     if grid.rows[grids.MAX_ROWS :]:
         raise grids.refusal("too_many_students", f"it has more than {grids.MAX_ROWS:,} lines")
@@ -123,12 +123,12 @@ def _under_header(grid: grids.Grid, answer: Answer) -> _Texts:
     below = [each for each in grid.rows if each[0] > first and each[1] != header]
     body = [cells for _, cells in below]
     if sum(map(bool, header)) == 1:
-        if grid.separator == "," and not is_table(body):  # `Berg, Ana` under `Name`
+        if grid.separator == "," and not is_table(body, answer):  # `Berg, Ana` under `Name`
             below = [(line, [", ".join(filter(None, cells))]) for line, cells in below]
         texts, question = _without_header(grids.Grid(below), answer)
         return above | texts, question
     places, rows = _places(header), {}
-    if places.keys() <= _FAMILY_COLUMNS and set(name_places(body)) - {*places.values()}:
+    if places.keys() <= _FAMILY_COLUMNS and set(name_places(body, header)) - {*places.values()}:
         return _without_header(grid, answer)  # the heading of the given names is unknown
     for line, cells in below:
         if any(cells[len(header) :]):
@@ -145,7 +145,7 @@ def _under_header(grid: grids.Grid, answer: Answer) -> _Texts:
     return above, None
 
 
-def _as_list(text: str, grid: grids.Grid) -> grids.Grid:
+def _as_list(text: str, grid: grids.Grid, answer: Answer) -> grids.Grid:
     """Returns a row for each name if the text is a list, and else the table."""
     lines = text.strip().split("\n")
     # `Ana Berg, Ben Cole` are two, and `García López, María José` is one.
@@ -155,7 +155,7 @@ def _as_list(text: str, grid: grids.Grid) -> grids.Grid:
         names = re.split("[;\n]", _MAILBOX.sub(";", text))
     elif len(lines) == 1 and (";" in text or text.count(",") > 1):
         names = text.split(";" if ";" in text else ",")
-    elif is_table([cells for _, cells in grid.rows]):
+    elif is_table([cells for _, cells in grid.rows], answer):
         return grid
     elif is_doubled:
         raise _unclear(1)
@@ -172,15 +172,16 @@ def _without_header(grid: grids.Grid, answer: Answer) -> _Texts:
     found = {line: "" for line, _ in grid.rows}
     # A remark such as `Class: 5b` needs no question, and says nothing about the columns.
     rows = [(line, cells) for line, cells in grid.rows if not _is_remark(cells)]
+    if rows and next(filter(None, rows[-1][1]), "").lower() in grids.SUMS:
+        rows.pop()
     layout = find_layout([cells for _, cells in rows], answer)
-    named = name_places([cells for _, cells in rows])
     may_be_list = grid.separator in (",", ";") and not layout.headings
     for line, cells in rows:
         if cells in layout.headings:
             continue
         parts = [text for place in layout.places if (text := grids.cell_at(cells, place))]
         found[line] = " ".join(parts).strip(",;")
-        is_list = may_be_list and sum(bool(grids.cell_at(cells, at)) for at in named) > 2
+        is_list = may_be_list and len(parts) > 2
         if is_list or ";" in found[line] or found[line].count(",") > 1:
             raise _unclear(line)
     return found, layout.question
@@ -189,7 +190,7 @@ def _without_header(grid: grids.Grid, answer: Answer) -> _Texts:
 def _is_remark(cells: Sequence[str]) -> bool:
     first = next(filter(None, cells), "")
     is_label = ":" in first and not first[0].isdigit()
-    return is_label or first.startswith("# ") or first.lower() in grids.SUMS
+    return is_label or first.startswith("# ")
 
 
 def _cleaned(text: str) -> str:

@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from typing import Final
 
 from gaia_grpc.files import grids
-from gaia_grpc.files.people import NAME_COLUMNS
 from gaia_grpc.files.rows import shorten
 from gaia_grpc.files.tables import MAX_LINES_ABOVE, MAX_NAME_LENGTH, name_key
 
@@ -19,22 +18,27 @@ GIVEN: Final = "given"
 """The role of a column with the given name, or with the whole name."""
 FAMILY: Final = "family"
 BULLET: Final = re.compile(r"\A(?:[0-9]{1,3}[.) ]|[-•*] )")
-MIN_ROWS_OF_PATTERN: Final = 3
-"""Fewer names may have something in common by chance."""
-_DATA: Final = re.compile(r"[0-9@]|\A[mfwdMFWD]\Z")
-"""A number, a class, an address or a sex."""
+_NUMBER_OR_ADDRESS: Final = re.compile(r"[0-9@]")
+_BRACKETS: Final = re.compile(r"\([^()]*+\)")
+_SEX: Final = re.compile(r"[mfwdMFWD]")
+_CLASS: Final = re.compile(r"[0-9]{1,2} ?[a-zA-Z]?")
 _NAME_WORD: Final = re.compile(
-    r"(?:\w{3,}|sur|zu)?(?:name[ns]?|naam)|(?:pre|cog)?nom[eis]?|nombres?|apellidos?|姓名|氏名|名前"
+    r"(?:\w{3,}|sur|zu)?(?:name[ns]?|naam)|prenoms?|cognome|nombres?|apellidos?|姓名|氏名|名前"
 )
 _FAMILY_WORD: Final = re.compile(
-    r"last|family|surname|(?:nach|zu|familien)name|achternaam|cognome|apellidos?"
+    r"last|family|surname|(?:nach|zu|familien)name|achternaam|nom|cognome|apellidos?"
 )
-_LIST_WORD: Final = re.compile(
-    r"(?:pupil|student|learner|eleve|alumn[oa]|aluno|estudiante)s?|child(?:ren)?|kind(?:er)?"
-    r"|leerling(?:en)?|alunn[oi]|class|[ck]lasse|klas|year|grade|group|gruppe|grupo|curso"
-    r"|roster|register|list|lista|\w*liste"
+_STUDENT_WORD: Final = re.compile(
+    r"(?:pupil|student|learner|eleve|alumn[oa]|aluno|estudiante)s?|children|leerling(?:en)?"
+    r"|roster|(?:klassen|namens|schuler)liste"
 )
-_KNOWN: Final = frozenset(name_key(each) for names in NAME_COLUMNS.values() for each in names)
+_OTHER_WORD: Final = re.compile(
+    r"class|[ck]lasse|year|grade|group|gruppe|grupo|curso|teacher|tutor|gender|bemerkung"
+)
+_DOUBTFUL_WORD: Final = re.compile(r"child|kind(?:er)?|nome?|list[ae]?|register")
+"""Tom Child is a student, so these count only where no other word is beside them."""
+_OTHER_HEADINGS: Final = ("house", "haus", "form", "note", "notes")
+"""They may be names too, so they count only in a row that is known to be a heading."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +86,9 @@ def find_layout(rows: Rows, answer: Answer) -> Layout:
     count = suspected if answer.header is None else asked * answer.header
     headings = rows[count - 1] if count else ()
     body = [cells for cells in rows if cells not in rows[:count]]
-    roles = answer.columns or _guess_roles(headings, body)
+    # Denying a heading may make one column of two, for which the chosen roles don't count.
+    is_chosen = answer.columns and _width(rows) > 1
+    roles = answer.columns if is_chosen else _guess_roles(headings, body)
     columns = [
         Column(
             shorten(grids.cell_at(headings, place)),
@@ -98,20 +104,24 @@ def find_layout(rows: Rows, answer: Answer) -> Layout:
     return Layout(rows[:count], places, Question(heading, columns))
 
 
-def name_places(rows: Rows) -> list[int]:
-    """Returns the columns in which at least half of the cells may be names."""
-    return [place for place in range(_width(rows)) if _share_of_names(rows, place) >= 0.5]
+def name_places(rows: Rows, headings: Sequence[str] = ()) -> list[int]:
+    """Returns the columns in which any cell may be a name, unless the heading says otherwise."""
+    return [
+        place
+        for place in range(_width(rows))
+        if not all(map(_is_data, _column(rows, place)))
+        and not _heads_other_column(grids.cell_at(headings, place))
+    ]
 
 
-def is_table(rows: Rows) -> bool:
+def is_table(rows: Rows, answer: Answer) -> bool:
     """Returns whether the commas of these rows divide columns, and not the parts of a name."""
-    if len(rows) < 2 or _width(rows) < 2:
+    below = _column(rows[1:], 1)
+    if not below:
         return False
-    has_data = any(
-        len(_column(rows, place)) > 1 and _share_of_names(rows, place) <= 0.5
-        for place in range(1, _width(rows))
-    )
-    return has_data or (all(rows[0][:2]) and len(rows[0]) > 1 and _has_heading_word(rows))
+    first, second = (grids.cell_at(rows[0], place) for place in (0, 1))
+    may_have_heading = bool(second) and answer.header is not False and not _is_data(first)
+    return all(map(_has_no_name, below)) or (may_have_heading and _has_heading_word(rows))
 
 
 def _width(rows: Rows) -> int:
@@ -122,49 +132,58 @@ def _column(rows: Rows, place: int) -> list[str]:
     return list(filter(None, (grids.cell_at(cells, place) for cells in rows)))
 
 
+def _without_additions(cell: str) -> str:
+    words = _BRACKETS.sub("", BULLET.sub("", cell)).split()
+    return " ".join(each for each in words if "@" not in each)
+
+
 def _is_data(cell: str) -> bool:
-    text = BULLET.sub("", cell)
-    return not text or bool(_DATA.search(text))
+    """A number, a class, an address or a sex. `Berg (5b)` and `Ana ana@x.org` are names."""
+    text = _without_additions(cell)
+    has_letter = any(map(str.isalpha, text))
+    return not has_letter or bool(_NUMBER_OR_ADDRESS.search(text) or _SEX.fullmatch(text))
 
 
-def _share_of_names(rows: Rows, place: int) -> float:
-    cells = _column(rows, place)
-    return sum(not _is_data(each) for each in cells) / max(len(cells), 1)
-
-
-def _has_several_words(cell: str) -> bool:
-    return " " in BULLET.sub("", cell).strip()
+def _has_no_name(cell: str) -> bool:
+    """Unlike `_is_data`, it leaves no doubt: `Year 7`, but not `Müller 2`."""
+    return all(_NUMBER_OR_ADDRESS.search(each) or _has(_OTHER_WORD, each) for each in cell.split())
 
 
 def _words(text: str) -> set[str]:
-    return {name_key(each) for each in re.split(r"[\s/_,-]", text[:MAX_NAME_LENGTH])}
+    return {name_key(each) for each in re.split(r"[\s/_,-]", text[:MAX_NAME_LENGTH])} - {""}
+
+
+def _has(word: re.Pattern[str], text: str) -> bool:
+    return any(map(word.fullmatch, _words(text)))
+
+
+def _heads_other_column(heading: str) -> bool:
+    is_other = _has(_OTHER_WORD, heading) and not _has(_STUDENT_WORD, heading)
+    return is_other or name_key(heading[:MAX_NAME_LENGTH]) in _OTHER_HEADINGS
 
 
 def _has_heading_word(rows: Rows) -> bool:
     """A word that the next row has too is part of the names, as in `Student 1`."""
-    first, second = (_words(" ".join(cells)) for cells in [*rows[:2], ()][:2])
-    return any(
-        each in _KNOWN or _NAME_WORD.fullmatch(each) or _LIST_WORD.fullmatch(each)
-        for each in first - second
-    )
-
-
-def _differs(first: str, below: Sequence[str], least: int) -> bool:
-    """Returns whether the first cell of a column is of another kind than all below it."""
-    if not first or len(below) < least:
-        return False
-    if all(_is_data(each) != _is_data(first) for each in below):
+    first, second = (_words(_without_additions(" ".join(cells))) for cells in [*rows[:2], ()][:2])
+    sure = (_NAME_WORD, _STUDENT_WORD, _OTHER_WORD)
+    if any(word.fullmatch(each) for each in first - second for word in sure):
         return True
-    return len(below) >= MIN_ROWS_OF_PATTERN and any(
-        not has(first) and all(map(has, below)) for has in (_has_several_words, BULLET.match)
-    )
+    return bool(first) and all(map(_DOUBTFUL_WORD.fullmatch, first))
+
+
+def _heads_data(first: str, below: Sequence[str]) -> bool:
+    is_word = len(first) > 1 and not _is_data(first)
+    return is_word and bool(below) and all(_has_no_name(e) or _SEX.fullmatch(e) for e in below)
 
 
 def _is_heading(rows: Rows) -> bool:
     first, below = rows[0], [cells for cells in rows if cells != rows[0]]
-    least = 1 if len(first) > 1 else 2
-    return _has_heading_word(rows) or any(
-        _differs(cell, _column(below, place), least) for place, cell in enumerate(first)
+    if len(first) == 1:
+        is_class = bool(_CLASS.fullmatch(first[0]) and name_places(below))
+        return bool(below) and (is_class or _has_heading_word(rows))
+    return _has_heading_word(rows) or (
+        not any(map(_has_no_name, filter(None, first)))
+        and any(_heads_data(cell, _column(below, place)) for place, cell in enumerate(first))
     )
 
 
@@ -183,35 +202,40 @@ def _count_headings(rows: Rows) -> int:
     return count
 
 
-def _is_group(rows: Rows, place: int) -> bool:
-    """Many students share a house or a teacher, and few a name."""
-    cells = _column(rows, place)
-    return len(cells) > MIN_ROWS_OF_PATTERN and 2 * len(set(cells)) <= len(cells)
-
-
 def _has_unclear_column(rows: Rows) -> bool:
-    if _width(rows) < 2:
-        return False
+    """A further word in each row may be a part of the name, or a house."""
     places = name_places(rows)
-    if len(places) > 2 or any(0 < _share_of_names(rows, at) <= 0.5 for at in range(_width(rows))):
-        return True
-    if len(places) < 2:
+    if len(rows) < 2 or len(places) < 2:
         return False
-    is_whole = [len(rows) > 1 and _holds_whole_names(rows, at) for at in places]
-    return is_whole == [True, False] or any(_is_group(rows, at) for at in places)
+    is_whole = [_holds_whole_names(rows, at) for at in places]
+    return (
+        is_whole[:2] == [True, False]
+        or sum(len(_column(rows, at)) == len(rows) for at in places) > 2
+        or any(_has_no_name(cell) for at in places for cell in _column(rows, at))
+    )
 
 
 def _holds_whole_names(rows: Rows, place: int) -> bool:
-    return all(map(_has_several_words, _column(rows, place)))
+    return all(" " in BULLET.sub("", each).strip() for each in _column(rows, place))
+
+
+def _is_mostly_data(rows: Rows, place: int) -> bool:
+    cells = _column(rows, place)
+    return 2 * sum(map(_has_no_name, cells)) > len(cells)
 
 
 def _guess_roles(headings: Sequence[str], body: Rows) -> list[str]:
-    words = [_words(grids.cell_at(headings, place)) for place in range(_width(body))]
-    places = [at for at in name_places(body) if not _is_group(body, at)] or name_places(body)
+    """Only its heading takes a column of words out of the names."""
+    titles = [grids.cell_at(headings, place) for place in range(_width(body))]
+    places = name_places(body, headings) or name_places(body) or [*range(len(titles))]
+    places = [at for at in places if not _is_mostly_data(body, at)] or places
     if places and _holds_whole_names(body, places[0]):
-        # Whole names need no other column, unless its heading says so.
-        places[1:] = [at for at in places[1:] if any(map(_NAME_WORD.fullmatch, words[at]))]
-    roles = [""] * len(words)
-    for place in places[:2] or range(len(words))[:1]:
-        roles[place] = FAMILY if any(map(_FAMILY_WORD.fullmatch, words[place])) else GIVEN
-    return roles
+        first = titles[places[0]]
+        if (_has(_NAME_WORD, first) or _has(_STUDENT_WORD, first)) and not _has(
+            _FAMILY_WORD, first
+        ):
+            places[1:] = [at for at in places[1:] if _has(_NAME_WORD, titles[at])]
+    return [
+        (FAMILY if _has(_FAMILY_WORD, title) else GIVEN) if place in places else ""
+        for place, title in enumerate(titles)
+    ]

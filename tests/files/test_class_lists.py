@@ -1,7 +1,5 @@
 """The names of a class are the same, pasted or from a file."""
 
-import re
-
 import pytest
 
 from gaia_grpc.errors import InvalidArgumentError
@@ -90,6 +88,7 @@ def test_a_line_that_may_hold_several_names_is_refused(text):
             "Pupil's first name, Family name (legal)",
         ),
         ("Legal last name;Called\nMüller;Lena\nChen;Bo", "Legal last name, Called"),
+        ("Child\nLena Müller\nBo Chen", "Child"),
         ("5b\nLena Müller\nBo Chen", "5b"),
         ("Class 5b\nPupil name\nLena Müller\nBo Chen", "Class 5b / Pupil name"),
         ("Oak School\nUczeń,Rok\nLena Müller,7\nBo Chen,7", "Oak School / Uczeń, Rok"),
@@ -127,31 +126,90 @@ def test_an_ordinary_list_gets_no_question(text):
 
 
 @pytest.mark.parametrize(
-    ("first", "others", "heading_is_guessed"),
+    ("text", "names"),
     [
-        ("Ana Berg\tRed", "\tRed|\tBlue|\tBlue", False),
-        ("Ana Berg\t7", "\t7|\tnew|\t8", False),
-        ("Ana Berg,Red", ",Blue|,Green|,Gold", False),
-        ("Uczniowie", "||", True),
+        ("Berg, Ana ana@x.org\nCole, Ben ben@x.org", "Ana Berg|Ben Cole"),
+        ("Berg, Ana (5b)\nCole, Ben (5b)", "Ana (5b) Berg|Ben (5b) Cole"),
+        ("Name\nBerg, Ana (5b)\nCole, Ben (5b)", "Ana (5b) Berg|Ben (5b) Cole"),
+        ("Berg, Ana 5b\nCole, Ben 5b", "Ana 5b Berg|Ben 5b Cole"),
+        ("Berg, M\nCole, F", "M Berg|F Cole"),
+        ("Ana,Berg (5b)\nBen,Cole (5b)", "Ana Berg (5b)|Ben Cole (5b)"),
+        ("1\tAna Berg (5b)\n2\tBen Cole (5b)", "Ana Berg (5b)|Ben Cole (5b)"),
+        ("Ana\tBerg\nMax\tAk 2\nMax\tAk 1", "Ana Berg|Max Ak 2|Max Ak 1"),
+        ("Ana\tK\nBen\tM\nCem\tD", "Ana K|Ben M|Cem D"),
+        ("Ana Berg\tRoom 12\nBen Cole\tRoom 3", "Ana Berg|Ben Cole"),
+        ("Berg, Klas\nCole, Ben\nAk, Cem", "Klas Berg|Ben Cole|Cem Ak"),
+        ("Ana\tMaria\tBerg\nBen\t\tCole", "Ana Maria Berg|Ben Cole"),
+        ("Minh\tNguyen\nLan\tNguyen\nHoa\tLe\nAn\tLe", "Minh Nguyen|Lan Nguyen|Hoa Le|An Le"),
+        ("Last name,House\nBerg,Red\nCole,Blue", "Berg|Cole"),
+        ("Surname,Class,Teacher\nBerg,5b,Kim\nCole,5b,Kim", "Berg|Cole"),
+        ("•\tAna Berg\n•\tBen Cole\n•\tCem Ak\n•\tDua Lee", "Ana Berg|Ben Cole|Cem Ak|Dua Lee"),
+        ("•  Ana\n•  Ben\n•  Cem\n•  Dua", "Ana|Ben|Cem|Dua"),
+        (
+            "Ana\tSmith\nJo\tPaz Gil\nEva\tPaz Rey\nLuz\tRey Gil",
+            "Ana Smith|Jo Paz Gil|Eva Paz Rey|Luz Rey Gil",
+        ),
+        ("Ana\tBerg\nTotal\t1", "Ana Berg"),
+        ("Sum\nBen", "Sum|Ben"),
+        ("Student 1", "Student 1"),
     ],
 )
-def test_a_doubt_is_asked_and_no_column_joins_the_names(first, others, heading_is_guessed):
-    names = ["Ben Cole", "Cem Ak", "Dua Lee"]
-    text = "\n".join([first, *map("".join, zip(names, others.split("|"), strict=True))]).encode()
-    everybody, found = [re.split("[\t,]", first)[0], *names], read_class_list("", text)
+def test_an_ordinary_list_keeps_each_part_of_its_names(text, names):
+    for answer in (Answer(), Answer(header=False)):
+        found = read_class_list("", text.encode(), answer)
+        assert (found.names, found.question) == (names.split("|"), None)
+
+
+@pytest.mark.parametrize("above", ["", "Name\n"])
+@pytest.mark.parametrize(
+    "first",
+    ["Ana", "Ana\u00a0Berg", "Tom Child", "Jonas List", "Calliste Dupont", "Jo Ak (class rep)"],
+)
+def test_a_first_student_is_not_taken_for_a_heading(above, first):
+    others = ["Ben Cole", "Cem Ak", "Dua Lee"]
+    for own, their in [("", ""), (" ana@berg.name", ""), ("", " x@y.org")]:
+        text = "\n".join([above + first + own, *(each + their for each in others)])
+        found = read_class_list("", text.encode())
+        assert (found.names, found.question) == ([" ".join(first.split()), *others], None)
+
+
+@pytest.mark.parametrize(
+    ("text", "names"),
+    [
+        ("Ana\tGarcía\tLópez\nJuan\tPérez\tRuiz", ["Ana García López", "Juan Pérez Ruiz"]),
+        ("García López\tAna\nPérez Ruiz\tJuan", ["García López Ana", "Pérez Ruiz Juan"]),
+        ("Ana Berg\t7\nBen Cole\tnew\nCem Ak\t8", ["Ana Berg", "Ben Cole", "Cem Ak"]),
+        ("Ana\tBerg\nBen\t7", ["Ana Berg", "Ben 7"]),
+    ],
+)
+def test_the_question_about_a_column_drops_no_part_of_a_name_by_default(text, names):
+    text = "\n".join([text, text.splitlines()[0].replace("Ana", "Eva")])
+    found = read_class_list("", text.encode(), Answer(header=False))
     assert found.question is not None
-    assert found.names == (names if heading_is_guessed else everybody)
-    assert read_class_list("", text, Answer(header=False)).names == everybody
-    assert read_class_list("", text, Answer(header=True)).names == names
+    assert found.names == [*names, names[0].replace("Ana", "Eva")]
+    assert read_class_list("", text.encode()).names == found.names
+    assert read_class_list("", text.encode(), Answer(header=True)).names == found.names[1:]
 
 
-def test_a_third_column_of_words_or_a_repeated_one_gets_a_question_and_a_total_does_not():
-    found = read_class_list("", b"Ana\tBerg\tRed\nBen\tCole\tBlue")
-    assert (found.names, found.question.heading) == (["Ana Berg", "Ben Cole"], "Ana, Berg, Red")
-    found = read_class_list("", b"Ana,Red\nBen,Red\nCem,Blue\nDua,Blue")
-    assert (found.names, found.question.heading) == (["Ana", "Ben", "Cem", "Dua"], "Ana, Red")
-    found = read_class_list("", b"Ana\tBerg\nTotal\t1")
-    assert (found.names, found.question) == (["Ana Berg"], None)
+@pytest.mark.parametrize(
+    "text", ["Ana Berg\tRed\nBen Cole\tRed", "Ana\tBerg\tRed\nBen\tCole\tBlue"]
+)
+def test_the_answer_takes_a_column_of_words_out_of_the_names(text):
+    roles = [each.role for each in read_class_list("", text.encode()).question.columns]
+    answer = Answer(header=False, columns=[*roles[:-1], ""])
+    assert read_class_list("", text.encode(), answer).names == ["Ana Berg", "Ben Cole"]
+
+
+@pytest.mark.parametrize("columns", [[], ["", "given"]])
+def test_a_denied_heading_makes_no_columns_of_commas(columns):
+    text = b"Grade, Ana\nCole, Ben"
+    found = read_class_list("", text, Answer(header=False, columns=columns))
+    assert (found.names, found.question.heading) == (["Ana Grade", "Ben Cole"], "Grade, Ana")
+
+
+def test_a_column_of_numbers_stays_out_of_the_names_if_its_heading_is_denied():
+    found = read_class_list("", b"Cem,new,Ak\nAna,7,Berg\nBen,7,Cole", Answer(header=False))
+    assert found.names == ["Cem Ak", "Ana Berg", "Ben Cole"]
 
 
 def test_a_remark_above_a_list_gets_no_question():
