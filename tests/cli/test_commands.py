@@ -460,6 +460,21 @@ def test_a_requeued_group_names_the_command_for_its_dependents(gaia: Gaia) -> No
     assert followed == (0, "requeued 1 of 1 task and 1 dependent\n", "")
 
 
+def test_a_requeue_looks_for_dependents_only_among_the_newest_dead_letters(gaia, monkeypatch):
+    monkeypatch.setattr("gaia_grpc.cli.dead_letters.MOST_READ_FOR_HINT", 1)
+    session_id = register(gaia, "cli-many")
+    first = gaia("tasks", "enqueue", "cli.many", "--max-retries", "0")[1].split()[0]
+    for task_type in ("cli.older", "cli.newer", "cli.newer"):
+        request = json.dumps({"taskType": task_type, "dependsOn": [first]})
+        answer(gaia, "call", "TaskService/EnqueueTask", request)
+    claim = json.dumps({"sessionId": session_id, "taskTypes": ["cli.many"]})
+    [task] = answer(gaia, "call", "TaskService/ClaimTasks", claim)["tasks"]
+    failure = {"taskId": first, "claimToken": task["claimToken"], "sessionId": session_id}
+    answer(gaia, "call", "TaskService/FailTask", json.dumps(failure | {"error": "no disk"}))
+    _, command = gaia("tasks", "requeue", "--failed", "--type", "cli.many")[2].splitlines()
+    assert command.endswith("  # 2 of the type cli.newer")
+
+
 def test_the_reason_of_a_cancellation_does_not_get_the_type_of_an_old_error(gaia: Gaia) -> None:
     task_id = fail_for_good(gaia, register(gaia, "cli-old-type"), "cli.old-type", "ValueError")
     assert re.search(r"^last error +ValueError: the", gaia("tasks", "requeue", task_id)[1], re.M)

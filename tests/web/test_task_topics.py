@@ -10,7 +10,7 @@ from gaia_grpc.client.task_specs import new_task
 from gaia_grpc.errors import UnimplementedError
 from gaia_grpc.state.tasks.queries import TaskQueries
 from gaia_grpc.web.messages import Request
-from gaia_grpc.web.topics import task_lists
+from gaia_grpc.web.topics import failures, task_lists
 from gaia_grpc.web.topics.failures import FailuresFeed, requeue_group
 from gaia_grpc.web.topics.task_lists import TasksFeed, read_selection
 from tests.support.served_peer import serve_peer
@@ -63,6 +63,20 @@ async def test_a_group_is_listed_by_pages_and_requeued_alone(client, monkeypatch
     assert (rest, page["has_more"]) == ([ids[0]], False)
     assert await requeue_group(client, "mark", cause, "") == {"requeued": 3}
     assert (await page_of(client, state="failed"))[0] == [ids[1], ids[3]]
+
+
+async def test_a_requeue_looks_for_dependents_only_among_the_newest_dead_letters(
+    client, monkeypatch
+):
+    monkeypatch.setattr(failures, "MOST_READ_FOR_HINT", 1)
+    task = (await client.tasks.enqueue("mark", max_retries=0)).task
+    for task_type in ("old", "new", "new"):
+        await client.tasks.enqueue(task_type, depends_on=[task.task_id])
+    session = (await client.sessions.register("worker")).session
+    [claimed] = (await client.tasks.claim(session.session_id)).tasks
+    await client.tasks.fail(claimed, error="no disk", error_type="OSError")
+    found = await requeue_group(client, "mark", "", "OSError: no disk")
+    assert found == {"requeued": 1, "left_failed": {"count": 2, "task_types": ["new"]}}
 
 
 async def test_a_requeue_may_name_the_error_as_the_feed_has_it_or_had_it(client):
