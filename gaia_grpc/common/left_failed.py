@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterable, AsyncIterator, Sequence
-from typing import TYPE_CHECKING
+from collections.abc import AsyncIterable, AsyncIterator, Callable, Sequence
+from typing import TYPE_CHECKING, Final
 
 from gaia_grpc.common.failure_causes import FailureGroup, group_failures
 from gaia_grpc.errors import GaiaError
@@ -11,11 +11,16 @@ from gaia_grpc.errors import GaiaError
 if TYPE_CHECKING:
     from gaia.task.v1 import task_pb2
 
+MOST_READ: Final = 1_000
+"""And one for each requeued task, so that other dead letters don't slow a requeue down."""
+
 
 async def find_left_failed(
-    requeued: Sequence[task_pb2.Task], failed: AsyncIterable[task_pb2.Task]
+    requeued: Sequence[task_pb2.Task],
+    newest_failed: AsyncIterable[task_pb2.Task],
+    is_own: Callable[[task_pb2.Task], bool] = lambda _: True,
 ) -> list[FailureGroup]:
-    """Returns those of `failed` that can be requeued next, by their causes.
+    """Returns those of the newest dead letters that can be requeued next, by their causes.
 
     It is only a hint, so an error gives nothing: the requeue has succeeded.
     """
@@ -23,7 +28,13 @@ async def find_left_failed(
     parent_ids = {each.parent_task_id for each in requeued}
 
     async def related() -> AsyncIterator[task_pb2.Task]:
-        async for task in failed:
+        read = []
+        async for task in newest_failed:
+            read.append(task)
+            if len(read) == MOST_READ + len(requeued):
+                break
+        # In the order of their ids, a flow comes before what depends on it.
+        for task in filter(is_own, reversed(read)):
             is_related = task.task_id in parent_ids or not task_ids.isdisjoint(task.depends_on)
             if is_related and task.task_id not in task_ids and not task.outcome_used:
                 yield task

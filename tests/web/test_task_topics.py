@@ -10,7 +10,7 @@ from gaia_grpc.client.task_specs import new_task
 from gaia_grpc.errors import UnimplementedError
 from gaia_grpc.state.tasks.queries import TaskQueries
 from gaia_grpc.web.messages import Request
-from gaia_grpc.web.topics import failures, task_lists
+from gaia_grpc.web.topics import task_lists
 from gaia_grpc.web.topics.failures import FailuresFeed, requeue_group
 from gaia_grpc.web.topics.task_lists import TasksFeed, read_selection
 from tests.support.served_peer import serve_peer
@@ -68,7 +68,7 @@ async def test_a_group_is_listed_by_pages_and_requeued_alone(client, monkeypatch
 async def test_a_requeue_looks_for_dependents_only_among_the_newest_dead_letters(
     client, monkeypatch
 ):
-    monkeypatch.setattr(failures, "MOST_READ_FOR_HINT", 1)
+    monkeypatch.setattr("gaia_grpc.common.left_failed.MOST_READ", 1)
     task = (await client.tasks.enqueue("mark", max_retries=0)).task
     for task_type in ("old", "new", "new"):
         await client.tasks.enqueue(task_type, depends_on=[task.task_id])
