@@ -303,6 +303,23 @@ async def test_a_waiting_flow_names_its_signal_and_its_end(site: Site) -> None:
     await site.client.tasks.cancel(flow)
 
 
+async def test_a_chat_names_its_mailbox_and_counts_unread_messages(site: Site) -> None:
+    tasks, sessions = site.client.tasks, site.client.sessions
+    await tasks.enqueue("chat")
+    session_id = (await sessions.register("chat")).session.session_id
+    [flow] = (await tasks.claim(session_id, task_types=["chat"])).tasks
+    await tasks.add_wait(flow, 3_600, mailbox="inbox")
+    await tasks.release(flow, wait_for_children=True)
+    await sessions.deregister(session_id)
+    async with visit(site.browser, site.link(f"/cluster/tasks/{flow.task_id}")) as operator:
+        page = operator.page
+        await expect(page.locator(".waits p")).to_contain_text("Waits for a message in inbox until")
+        await tasks.send_message(flow.task_id, "inbox", b"1")
+        await expect(page.locator(".properties")).to_contain_text("Unread messages1")
+        await expect(page.locator("#course tbody")).to_contain_text("inboxMessage")
+    await tasks.cancel(flow.task_id)
+
+
 async def test_a_failed_flow_leads_to_the_line_that_raised(site: Site) -> None:
     flow, child = await fail_flow(site.client, 25, "<b>Ice</b> floats")
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:

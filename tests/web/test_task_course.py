@@ -49,6 +49,14 @@ async def test_the_checkpoint_gives_the_order_and_what_it_lacks_follows_by_its_e
     assert marks["task_id"] == "marks:after-1/1/b"
 
 
+async def test_a_mailbox_has_rows_for_its_messages_and_its_waits():
+    groups = await groups_of(
+        ("inbox/m1//message", "COMPLETED", 1), ("inbox/1/0//signal", "SCHEDULED", 2)
+    )
+    rows = [(each["kind"], each["name"]) for each in course_of([], groups)["rows"]]
+    assert rows == [("message", "inbox"), ("mailbox", "inbox")]
+
+
 def test_a_long_or_odd_checkpoint_gives_its_last_rows():
     steps = [{"step": f"\ud800{number}", "value": 0} for number in range(MOST_ROWS + 3)]
     course = course_of([{"step": "x", "value": 0, "event": [], "name": {}}, *steps], {})

@@ -13,7 +13,7 @@ from typing import Any
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.common.task_parts import WAIT_TYPE
+from gaia_grpc.common.task_parts import MESSAGE_SUFFIX, WAIT_TYPE, parse_wait
 
 MOST_ROWS = 200
 MAX_NAME_CHARACTERS = 256
@@ -59,7 +59,9 @@ class Group:
     def row(self, name: str) -> dict[str, Any]:
         kind = "children"
         if self.shown.task_type == WAIT_TYPE:
-            name, _, kind = name.rpartition("//")
+            is_message = name.endswith(MESSAGE_SUFFIX)
+            kind, name = parse_wait(name)
+            kind = "message" if is_message else kind
         return {
             **_row(kind, name, self.shown.state),
             "task_id": self.shown.task_id,

@@ -583,7 +583,7 @@ export const cluster = {
   reallyCancel: (id) => `${id} abbrechen? Nicht beendete untergeordnete Tasks werden auch abgebrochen.`,
   course: "Schritte, Wartezeiten und untergeordnete Tasks",
   earlierRows: (count) => `${plural(count, "früherer Eintrag wird", "frühere Einträge werden")} nicht gezeigt.`,
-  kinds: { step: () => "Schritt", sleep: () => "Wartezeit", signal: () => "Signal", children: (count) => plural(count, "Task", "Tasks") },
+  kinds: { step: () => "Schritt", sleep: () => "Wartezeit", signal: () => "Signal", mailbox: () => "Warten auf Nachricht", message: () => "Nachricht", children: (count) => plural(count, "Task", "Tasks") },
   failedOf: (count, all) => `${number.format(count)} von ${number.format(all)} fehlgeschlagen`,
 
   settings: "Einstellungen",
@@ -639,6 +639,7 @@ export const cluster = {
   related: { parent: "Übergeordneter Task", dependencies: "Abhängigkeiten", children: "Untergeordnete Tasks" },
   childCounts: ({ childCount = 0, openChildCount = 0 }) => `${number.format(childCount - openChildCount)} von ${number.format(childCount)} beendet`,
   waitsForSignal: (name, end) => `Wartet bis ${end} auf ${name}.`,
+  waitsForMessage: (name, end) => `Wartet bis ${end} auf eine Nachricht in ${name}.`,
   sleeps: (name, end) => `Pausiert in ${name} bis ${end}.`,
   moreChildren: "Fehlgeschlagene und laufende stehen oben.",
   withheld: "Ihre Rolle sieht keine Payloads und Ergebnisse.",
@@ -654,6 +655,7 @@ export const cluster = {
   },
   facts: {
     totalCost: "Gesamtkosten",
+    unread: "Ungelesene Nachrichten",
     progress: "Fortschritt", failures: "Fehlversuche", added: "Eingereiht", deadline: "Frist", priority: "Priorität",
     line: "Fair Key", account: "Konto", key: "Idempotency Key", headers: "Header",
   },

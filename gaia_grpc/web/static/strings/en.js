@@ -598,7 +598,7 @@ export const cluster = {
   reallyCancel: (id) => `Cancel ${id}? Its unfinished children are cancelled too.`,
   course: "Steps, waits and children",
   earlierRows: (count) => `${plural(count, "earlier entry is", "earlier entries are")} not shown.`,
-  kinds: { step: () => "Step", sleep: () => "Sleep", signal: () => "Signal", children: (count) => plural(count, "child", "children") },
+  kinds: { step: () => "Step", sleep: () => "Sleep", signal: () => "Signal", mailbox: () => "Wait for a message", message: () => "Message", children: (count) => plural(count, "child", "children") },
   failedOf: (count, all) => `${number.format(count)} of ${number.format(all)} failed`,
 
   settings: "Settings",
@@ -654,6 +654,7 @@ export const cluster = {
   related: { parent: "Parent", dependencies: "Dependencies", children: "Children" },
   childCounts: ({ childCount = 0, openChildCount = 0 }) => `${number.format(childCount - openChildCount)} of ${number.format(childCount)} finished`,
   waitsForSignal: (name, end) => `Waits for ${name} until ${end}.`,
+  waitsForMessage: (name, end) => `Waits for a message in ${name} until ${end}.`,
   sleeps: (name, end) => `Sleeps in ${name} until ${end}.`,
   moreChildren: "Failed and running children come first.",
   withheld: "Your role does not see payloads and results.",
@@ -669,6 +670,7 @@ export const cluster = {
   },
   facts: {
     totalCost: "Total cost",
+    unread: "Unread messages",
     progress: "Progress", failures: "Failed attempts", added: "Enqueued", deadline: "Deadline", priority: "Priority",
     line: "Fair key", account: "Account", key: "Idempotency key", headers: "Headers",
   },

@@ -584,7 +584,7 @@ export const cluster = {
   reallyCancel: (id) => `¿Cancelar ${id}? También se cancelan sus subtareas sin terminar.`,
   course: "Pasos, esperas y subtareas",
   earlierRows: (count) => `${plural(count, "entrada anterior no se muestra", "entradas anteriores no se muestran")}.`,
-  kinds: { step: () => "Paso", sleep: () => "Espera", signal: () => "Señal", children: (count) => plural(count, "subtarea", "subtareas") },
+  kinds: { step: () => "Paso", sleep: () => "Espera", signal: () => "Señal", mailbox: () => "Espera de mensaje", message: () => "Mensaje", children: (count) => plural(count, "subtarea", "subtareas") },
   failedOf: (count, all) => `${number.format(count)} de ${number.format(all)} con fallo`,
 
   settings: "Ajustes",
@@ -640,6 +640,7 @@ export const cluster = {
   related: { parent: "Tarea principal", dependencies: "Dependencias", children: "Subtareas" },
   childCounts: ({ childCount = 0, openChildCount = 0 }) => `${number.format(childCount - openChildCount)} de ${number.format(childCount)} terminadas`,
   waitsForSignal: (name, end) => `Espera ${name} hasta ${end}.`,
+  waitsForMessage: (name, end) => `Espera un mensaje en ${name} hasta ${end}.`,
   sleeps: (name, end) => `Está en pausa en ${name} hasta ${end}.`,
   moreChildren: "Las fallidas y las que están en ejecución van primero.",
   withheld: "Tu rol no ve payloads ni resultados.",
@@ -655,6 +656,7 @@ export const cluster = {
   },
   facts: {
     totalCost: "Coste total",
+    unread: "Mensajes sin leer",
     progress: "Progreso", failures: "Intentos fallidos", added: "Encolada", deadline: "Plazo", priority: "Prioridad",
     line: "Fair key", account: "Cuenta", key: "Idempotency key", headers: "Cabeceras",
   },
