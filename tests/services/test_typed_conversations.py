@@ -4,13 +4,14 @@ import asyncio
 import os
 import subprocess
 from collections import Counter
-from contextlib import closing
+from contextlib import closing, suppress
 from datetime import timedelta
 
 import pytest
+from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, Mailbox, Signal, sleep, step
-from gaia_grpc.client import Client, Retry, current_job
+from gaia_grpc.client import Client, Release, Retry, current_job
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import (
     FailedPreconditionError,
@@ -18,6 +19,7 @@ from gaia_grpc.errors import (
     InvalidArgumentError,
     ResourceExhaustedError,
     TaskFailedError,
+    UnimplementedError,
 )
 from gaia_grpc.testing import Cluster
 from tests.client.test_typed_waits import race
@@ -50,11 +52,21 @@ def chat(rig):
     return chat
 
 
-async def test_a_signal_ends_a_race_at_once_and_a_wait_is_no_error_for_a_hook(rig):
+async def test_a_signal_ends_a_race_at_once_and_a_hook_sees_a_wait_as_a_release(rig):
     @rig.app.around_attempt
-    def hook(_):
-        yield
-        rig.calls["ended without an error"] += 1
+    def transaction(_):
+        try:
+            yield
+            rig.calls["commit"] += 1
+        except Exception:
+            rig.calls["rollback"] += 1
+            raise
+
+    @rig.app.around_attempt
+    def span(_):
+        with suppress(Release):
+            yield
+        rig.calls["span without an error"] += 1
 
     @rig.app.flow("either")
     async def either(_: None) -> list[str]:
@@ -65,7 +77,7 @@ async def test_a_signal_ends_a_race_at_once_and_a_wait_is_no_error_for_a_hook(ri
         await blocked(rig, handle.task_id)
         await handle.send(withdrawn, None)
         assert await handle.result(timeout=TIMEOUT_S) == ["withdrawn"]
-    assert rig.calls["ended without an error"] == 2
+    assert rig.calls == {"rollback": 1, "commit": 1, "span without an error": 2}
 
 
 @pytest.mark.twin_only
@@ -197,6 +209,20 @@ async def test_a_flow_is_found_by_its_key_and_shows_what_it_does(rig):
     assert timedelta(hours=23) < difference < timedelta(hours=25)
 
 
+async def test_find_refuses_no_key_and_a_peer_that_can_not_choose(rig, chat, monkeypatch):
+    async def answer_as_before(*_, **__):
+        return task_pb2.ListTasksResponse(options_applied=True, tasks=[{"task_id": "t-1"}])
+
+    async with rig.worker():
+        for key in (None, ""):
+            with pytest.raises(ValueError, match="not empty"):
+                await chat.find(key)
+        with monkeypatch.context() as patch:
+            patch.setattr(Client, "call", answer_as_before)
+            with pytest.raises(UnimplementedError, match="upgrade"):
+                await chat.find("ana")
+
+
 async def test_a_peer_that_knows_no_mailboxes_says_so(rig, monkeypatch):
     async def refuse(*_, **__):
         raise InvalidArgumentError("signal is required", [FieldViolation("signal", "is required")])
@@ -245,9 +271,17 @@ async def test_a_caller_finds_its_chat_sends_to_it_and_reads_its_status(tmp_path
 
         with closing(App(cluster.addresses, credentials=str(tmp_path / "site.json"))) as site:
             remote = site.remote("chat", None, None)
-            await remote.enqueue(None, idempotency_key="ana")
+            own = await remote.enqueue(None, idempotency_key="ana")
             await secure.start(chat, None, idempotency_key="ana")
+            await client.schools.put("oak")
+            options = {"credentials": str(tmp_path / "site.json"), "school": "oak"}
+            with closing(App(cluster.addresses, **options)) as oak:
+                of_oak = oak.remote("chat", None, None)
+                assert await of_oak.find("ana") is None
+                other = await of_oak.enqueue(None, idempotency_key="ana")
+                assert (await of_oak.find("ana")).task_id == other.task_id
             handle = await remote.find("ana")
+            assert handle.task_id == own.task_id
             await handle.send(inbox, "hi")
             async with secure.worker():
                 await blocked(secure, handle.task_id)

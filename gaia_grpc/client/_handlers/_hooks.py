@@ -7,7 +7,6 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
 from typing import Any, TypeVar
 
-from gaia_grpc.client.jobs import _Suspend
 from gaia_grpc.errors import ConfigError
 
 AnyHook = TypeVar("AnyHook", bound=Callable[..., Any])
@@ -109,9 +108,6 @@ async def await_within(
             stack.enter_context(hooks[0].manager(job))
         try:
             return await await_within(hooks[1:], job, call)
-        except _Suspend:  # a wait is no error of the attempt
-            await stack.aclose()
-            raise
         except BaseException as error:
             await stack.__aexit__(type(error), error, error.__traceback__)
             raise

@@ -17,3 +17,7 @@ def check_options_applied(
             "a peer is older than 0.9.0, and can't list tasks by key, from the newest, or after "
             "an id: upgrade all peers"
         )
+    if request.best_match and not page.best_match_applied:
+        raise UnimplementedError(
+            "a peer is older than 0.10.0, and can't find a task by its key: upgrade all peers"
+        )

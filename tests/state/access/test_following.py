@@ -244,6 +244,51 @@ def test_a_list_by_key_has_its_own_and_followed_roots(shop, monkeypatch):
     assert shop.listed(idempotency_key="k", newest_first=True) == everything[::-1]
 
 
+def by_key(log, token, school_id="", **fields):
+    with log.caller(token):
+        page = log.ask(list_tasks={"idempotency_key": "k", **fields}, school_id=school_id)
+    assert page.list_tasks.best_match_applied == ("best_match" in fields)
+    return [each.task_id for each in page.list_tasks.tasks]
+
+
+@pytest.mark.parametrize("token", ["shop", "w1", "pat"])
+def test_the_best_match_is_what_an_enqueue_returns(shop, token):
+    follow(with_schools(shop), "essay")
+    schools = "oak", "", "elm"
+    own = {each: submit(shop, token, school_id=each) for each in schools}
+    others = {each: submit(shop, "other", school_id=each) for each in schools}
+    shop.child_of("essay", "part")
+    for each in schools:
+        assert by_key(shop, token, each, best_match=True) == [own[each]]
+    assert by_key(shop, token, best_match=True, task_type="mail") == []
+    assert by_key(shop, token, "oak")[:4] == [own["oak"], own[""], others["oak"], others[""]]
+    assert own["elm"] not in by_key(shop, token, "oak")
+    assert own["elm"] in by_key(shop, token)
+
+
+def test_without_an_own_task_the_best_match_is_the_newest_readable_one_of_the_school(shop):
+    with_schools(shop)
+    *_, newest = (submit(shop, each, school_id="oak") for each in ("w1", "other"))
+    assert by_key(shop, "shop", "oak", best_match=True) == []
+    follow(shop, "essay")
+    assert by_key(shop, "shop", best_match=True) == []
+    shared = submit(shop, "w1")
+    found = [by_key(shop, "shop", each, best_match=True) for each in ("oak", "elm", "")]
+    assert found == [[newest], [], [shared]]
+
+
+@earlier_tasks
+@pytest.mark.parametrize("follows", [False, True])
+def test_the_best_match_is_what_an_enqueue_returns_beside_earlier_tasks(make, follows):
+    log, _ = make()
+    if follows:
+        follow(log, "essay")
+    own = submit(log)
+    log.add("late", WORKER)
+    submit(log, "late")
+    assert by_key(log, "shop", best_match=True) == [own]
+
+
 def test_a_list_by_key_looks_at_no_child_with_that_key(monkeypatch):
     looked_at, find = [], TaskLookup.find
     monkeypatch.setattr(TaskLookup, "find", lambda *each: looked_at.append(each[1]) or find(*each))

@@ -2053,6 +2053,7 @@ class ListTasksRequest(_message.Message):
     NEWEST_FIRST_FIELD_NUMBER: _builtins.int
     IDEMPOTENCY_KEY_FIELD_NUMBER: _builtins.int
     AFTER_TASK_ID_FIELD_NUMBER: _builtins.int
+    BEST_MATCH_FIELD_NUMBER: _builtins.int
     page_size: _builtins.int
     """Most tasks to return, 1 to 1,000; 0 is 100."""
     page_token: _builtins.str
@@ -2072,9 +2073,16 @@ class ListTasksRequest(_message.Message):
     newest_first: _builtins.bool
     """Lists the tasks in the descending order of their ids."""
     idempotency_key: _builtins.str
-    """Only tasks with this key, if set. There may be one for each principal, school and parent."""
+    """Only tasks with this key, if set. There may be one for each principal, school and parent.
+    Without parent_task_id, a call that names a school gets no task of another school.
+    """
     after_task_id: _builtins.str
     """Only tasks that come after this id in the order of the list, if set. That task need not exist."""
+    best_match: _builtins.bool
+    """With idempotency_key, and without parent_task_id: only the task that an enqueue with this key
+    by the same principal and school would return. If there is none, the newest task without a
+    parent that has this key and this school; a call without a school gets one without a school.
+    """
     def __init__(
         self,
         *,
@@ -2089,10 +2097,11 @@ class ListTasksRequest(_message.Message):
         newest_first: _builtins.bool = ...,
         idempotency_key: _builtins.str = ...,
         after_task_id: _builtins.str = ...,
+        best_match: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_task_id", b"after_task_id", "claimed_by", b"claimed_by", "consistency", b"consistency", "idempotency_key", b"idempotency_key", "newest_first", b"newest_first", "page_size", b"page_size", "page_token", b"page_token", "parent_task_id", b"parent_task_id", "state", b"state", "task_type", b"task_type", "with_results", b"with_results"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_task_id", b"after_task_id", "best_match", b"best_match", "claimed_by", b"claimed_by", "consistency", b"consistency", "idempotency_key", b"idempotency_key", "newest_first", b"newest_first", "page_size", b"page_size", "page_token", b"page_token", "parent_task_id", b"parent_task_id", "state", b"state", "task_type", b"task_type", "with_results", b"with_results"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2107,12 +2116,15 @@ class ListTasksResponse(_message.Message):
     TASKS_FIELD_NUMBER: _builtins.int
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     OPTIONS_APPLIED_FIELD_NUMBER: _builtins.int
+    BEST_MATCH_APPLIED_FIELD_NUMBER: _builtins.int
     next_page_token: _builtins.str
     """Token of the next page; empty on the last."""
     options_applied: _builtins.bool
     """True if the request has newest_first, idempotency_key or after_task_id. Peers before 0.9.0
     ignore these fields and leave this false, so check it on each page.
     """
+    best_match_applied: _builtins.bool
+    """True if best_match has had its effect. Peers before 0.10.0 ignore it and leave this false."""
     @_builtins.property
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[Global___Task]:
         """Tasks in the requested order, without payload and history. They have their results only if
@@ -2125,10 +2137,11 @@ class ListTasksResponse(_message.Message):
         tasks: _abc.Iterable[Global___Task] | None = ...,
         next_page_token: _builtins.str = ...,
         options_applied: _builtins.bool = ...,
+        best_match_applied: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["next_page_token", b"next_page_token", "options_applied", b"options_applied", "tasks", b"tasks"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["best_match_applied", b"best_match_applied", "next_page_token", b"next_page_token", "options_applied", b"options_applied", "tasks", b"tasks"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3696,7 +3709,9 @@ class BulkUpdateTasksRequest(_message.Message):
     from_start: _builtins.bool
     """For a requeue, as in RequeueTask."""
     include_children: _builtins.bool
-    """Also changes the matching children whose outcome a flow needs or has used."""
+    """Also changes the matching children whose outcome a flow needs or has used. From feature level
+    30 on, a sleep, signal or message that a flow needs is deleted only with that flow.
+    """
     @_builtins.property
     def filter(self) -> Global___TaskFilter:
         """The tasks; it must not be empty."""

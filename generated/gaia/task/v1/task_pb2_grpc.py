@@ -429,7 +429,8 @@ class TaskServiceServicer(object):
     def ListTasks(self, request, context):
         """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
         may be short or empty although it has a next_page_token. A token stays valid when tasks are
-        added or removed.
+        added or removed. The role `caller` must set parent_task_id or idempotency_key. By key alone,
+        it gets only tasks without a parent that it owns or follows.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

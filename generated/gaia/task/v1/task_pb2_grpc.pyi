@@ -133,7 +133,8 @@ class TaskServiceStub:
     ListTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ListTasksRequest, _task_pb2.ListTasksResponse]
     """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
     may be short or empty although it has a next_page_token. A token stays valid when tasks are
-    added or removed.
+    added or removed. The role `caller` must set parent_task_id or idempotency_key. By key alone,
+    it gets only tasks without a parent that it owns or follows.
     """
     GetQueueStats: _grpc.UnaryUnaryMultiCallable[_task_pb2.GetQueueStatsRequest, _task_pb2.GetQueueStatsResponse]
     """GetQueueStats counts tasks by state."""
@@ -308,7 +309,8 @@ class TaskServiceAsyncStub(TaskServiceStub):
     ListTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ListTasksRequest, _task_pb2.ListTasksResponse]  # type: ignore[assignment]
     """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
     may be short or empty although it has a next_page_token. A token stays valid when tasks are
-    added or removed.
+    added or removed. The role `caller` must set parent_task_id or idempotency_key. By key alone,
+    it gets only tasks without a parent that it owns or follows.
     """
     GetQueueStats: _aio.UnaryUnaryMultiCallable[_task_pb2.GetQueueStatsRequest, _task_pb2.GetQueueStatsResponse]  # type: ignore[assignment]
     """GetQueueStats counts tasks by state."""
@@ -560,7 +562,8 @@ class TaskServiceServicer:
     ) -> _typing.Union[_task_pb2.ListTasksResponse, _abc.Awaitable[_task_pb2.ListTasksResponse]]:
         """ListTasks reads tasks in the order of their ids, or the newest first, a page at a time. A page
         may be short or empty although it has a next_page_token. A token stays valid when tasks are
-        added or removed.
+        added or removed. The role `caller` must set parent_task_id or idempotency_key. By key alone,
+        it gets only tasks without a parent that it owns or follows.
         """
 
     def GetQueueStats(
