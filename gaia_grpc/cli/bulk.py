@@ -139,7 +139,9 @@ def note_skipped_children(count: int, verb: str, *, dry_run: bool = False) -> No
     if verb == "requeue":
         print_note(f"{skipped} whose flow has continued; --include-children overrides this")
     else:
-        print_note(f"{skipped} that a flow needs: {verb} the flow, or add --include-children")
+        advice = f"{verb} the flow, or add --include-children"
+        advice += " (which spares sleeps, signals and messages)" if verb == "delete" else ""
+        print_note(f"{skipped} that a flow needs: {advice}")
 
 
 def _effect(done: task_pb2.BulkUpdateTasksResponse, verb: str, end: str) -> str:

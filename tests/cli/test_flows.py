@@ -123,6 +123,19 @@ def test_a_message_is_sent_once_for_each_id_and_shown_as_unread(gaia, tasks):
     assert "unread messages 2" in " ".join(gaia("tasks", "get", flow)[1].split())
 
 
+@pytest.mark.parametrize("count", [1, 2])
+def test_a_requeue_from_the_start_reports_the_unread_messages(gaia, tasks, count):
+    flows = [tasks.enqueue("chat", delay=600).task_id for _ in range(count)]
+    for _ in range(2):
+        tasks.send_message(flows[0], "inbox", b"1")
+    for options in ([], ["--from-start"]):
+        for each in flows:
+            tasks.cancel(each)
+        code, _, notes = gaia("tasks", "requeue", *flows, *options)
+        assert (code, notes.count("discarded")) == (0, len(options))
+    assert f"discarded 2 unread messages of {flows[0]}" in notes
+
+
 def test_a_signal_is_sent_as_compact_json(gaia, tasks):
     flow = tasks.enqueue("signalled", delay=600).task_id
     value = '{"text": "a \\" b",\n "points": [1.10, 2]} '

@@ -59,6 +59,69 @@ async def test_a_signal_stops_a_conversation_and_unread_messages_are_reported(ca
     assert caplog.messages == ["flow local ends without having read 2 of its messages"]
 
 
+async def answer_until(stop, answer):
+    """Races each message against one wait for the signal."""
+    answers, stopped = [], asyncio.create_task(stop.wait(timeout=DAY))
+    while True:
+        message = asyncio.create_task(inbox.next(timeout=DAY))
+        await asyncio.wait([message, stopped], return_when=asyncio.FIRST_COMPLETED)
+        if not message.done():
+            message.cancel()
+            return answers
+        answers.append(await step(f"answer-{len(answers)}", answer, message.result()))
+
+
+@pytest.mark.parametrize("stop_s", [0, 1])
+async def test_a_signal_overtakes_no_earlier_message_in_any_run(stop_s, caplog):
+    stop, answered = Signal("stop", None), []
+
+    async def body():
+        await answer_until(stop, answered.append)
+        await sleep("replay", DAY)
+        return [await inbox.next(timeout=DAY)]
+
+    signals = {inbox: ["a", "b", "c", After(2, "late")], stop: After(stop_s, None)}
+    assert await attempt(body, signals=signals) == ["late"]
+    assert (answered, caplog.messages) == (["a", "b", "c"], [])
+
+
+@pytest.mark.parametrize("is_late", [False, True])
+async def test_a_listener_gets_the_messages_that_come_with_the_signal_that_ends_it(is_late):
+    stop = Signal("stop", None)
+
+    async def body():
+        async def listen():
+            while True:
+                votes.append(await inbox.next(timeout=DAY))
+
+        votes = []
+        if is_late:
+            await sleep("first", 1)
+        await race(stop=stop.wait(timeout=DAY), listen=listen())
+        return votes
+
+    assert await attempt(body, signals={inbox: ["a", "b", "c"], stop: None}) == ["a", "b", "c"]
+
+
+async def test_a_step_can_not_read_an_earlier_message_either():
+    async def body():
+        await sleep("first", 1)
+        return await step("read", inbox.next, timeout=DAY)
+
+    with pytest.raises(Fail, match="outside its steps"):
+        await attempt(body, signals={inbox: ["a"]})
+
+
+@pytest.mark.parametrize("waits", [False, True])
+async def test_a_flow_that_never_asks_for_its_messages_is_reported(waits, caplog):
+    async def body():
+        if waits:
+            await sleep("first", DAY)
+
+    await attempt(body, signals={inbox: ["a"]})
+    assert caplog.messages == ["flow local ends without having read 1 of its messages"]
+
+
 async def test_a_message_of_another_type_can_be_skipped():
     async def body():
         with suppress(UndecodableError):

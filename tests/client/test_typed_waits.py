@@ -9,7 +9,7 @@ from pydantic import Field
 
 from gaia_grpc.app import After, App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Fail, Retry
-from gaia_grpc.client._typed import _open_waits
+from gaia_grpc.client._typed import _local, _open_waits
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from tests.client import timer_shapes
 from tests.support.virtual_time import in_virtual_time
@@ -184,6 +184,23 @@ async def test_the_earlier_of_two_signals_wins(days, winner):
 
     signals = {verdict: After(days * DAY, "good"), withdrawn: After(2 * DAY, None)}
     assert await attempt(body, signals=signals) == [winner]
+
+
+@pytest.mark.parametrize(("late_s", "count"), [(0.5, 0), (60, 1)])
+async def test_a_reminder_that_begins_after_the_verdict_is_reported(
+    late_s, count, monkeypatch, caplog
+):
+    def wake_after_all_waits(store):
+        store["now_ms"] = max(each.update_time.ToMilliseconds() for each in store["children"])
+
+    def body():
+        remind = chain(lambda: sleep("first", 10), lambda: step("remind", asyncio.sleep, 1))
+        return race(remind=remind, verdict=verdict.wait(timeout=DAY))
+
+    monkeypatch.setattr(_local, "advance_clock", wake_after_all_waits)
+    assert await attempt(body, signals={verdict: After(10 + late_s, "good")}) == ["verdict"]
+    text = "'remind' began only after 'verdict//signal' had ended"
+    assert [each[: len(text)] for each in caplog.messages] == [text] * count
 
 
 async def test_a_signal_after_its_timeout_ends_no_sleep():

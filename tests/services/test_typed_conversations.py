@@ -22,6 +22,7 @@ from gaia_grpc.errors import (
     UnimplementedError,
 )
 from gaia_grpc.testing import Cluster
+from tests.client.test_typed_mailboxes import answer_until
 from tests.client.test_typed_waits import race
 from tests.services.test_typed_tasks import Rig, rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked, verdict
@@ -207,6 +208,26 @@ async def test_a_flow_is_found_by_its_key_and_shows_what_it_does(rig):
     assert waits.keys() == {("sleep", "pause"), ("signal", "verdict"), ("mailbox", "inbox")}
     difference = waits["sleep", "pause"] - waits["signal", "verdict"]
     assert timedelta(hours=23) < difference < timedelta(hours=25)
+
+
+async def test_messages_from_before_a_signal_are_read_before_it_and_later_ones_are_not(rig):
+    @rig.app.flow("until")
+    async def until(_: None) -> list[str]:
+        answers = await answer_until(withdrawn, str.upper)
+        await verdict.wait(timeout=DAY_S)
+        return answers
+
+    task_id = (await rig.start(until, None)).task_id
+    for each in "abc":
+        await rig.tasks.send_message(task_id, "inbox", f'"{each}"'.encode())
+    await rig.tasks.send_signal(task_id, "withdrawn", b"null")
+    await rig.tasks.send_message(task_id, "inbox", b'"late"')
+    async with rig.worker():
+        await blocked(rig, task_id)
+        handle = until.handle(task_id)
+        assert (await handle.status()).unread_messages == 1
+        await handle.send(verdict, None)
+        assert await handle.result(timeout=TIMEOUT_S) == ["A", "B", "C"]
 
 
 async def test_find_refuses_no_key_and_a_peer_that_can_not_choose(rig, chat, monkeypatch):

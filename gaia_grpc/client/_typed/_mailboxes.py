@@ -48,9 +48,10 @@ class MailboxReaders:
 
     async def finish(self, stop_readers: Callable[[], None]) -> None:
         """Tells the cluster of the last read messages, by a wait for the next. Warns of others."""
-        if not self._positions:
+        if self._positions:
+            stop_readers()
+        elif not self._children.may_have_messages:  # spares other flows a call
             return
-        stop_readers()
         waits = [
             Wait(mailbox=name, read_count=at.read_count) for name, at in self._positions.items()
         ]

@@ -149,6 +149,8 @@ async def _wait(wait: Wait, duration: Seconds | None) -> task_pb2.Task:
         name = wait.sleep or wait.signal or wait.mailbox
         raise misuse(f"the wait {name} needs a length of at most {MAX_WAIT_DAYS} days")
     duration_s = max(duration_s, SHORTEST_WAIT_S)
+    if wait.mailbox and (message := run.overtaken_message(wait, duration_s)) is not None:
+        return message
     stored = wait._replace(sleep=run.name_of_children(wait.sleep)) if wait.sleep else wait
     [child] = await run.wait(
         wait.key, stored.key, lambda children, _: children.wait(stored, duration_s), is_timed=True

@@ -20,7 +20,12 @@ from gaia.command.v1 import command_pb2, query_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base import page_tokens, refusal
-from gaia_grpc.state.base.commands import MAX_EXAMPLES, TASK_ERASURE_LEVEL, UNDO_LEVEL
+from gaia_grpc.state.base.commands import (
+    CONVERSATION_LEVEL,
+    MAX_EXAMPLES,
+    TASK_ERASURE_LEVEL,
+    UNDO_LEVEL,
+)
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
@@ -35,6 +40,7 @@ from gaia_grpc.state.tasks.record import (
     State,
     Task,
     state_name,
+    task_id_of,
     task_number_of,
 )
 from gaia_grpc.state.tasks.store import TaskStore
@@ -97,7 +103,7 @@ class BulkActions:
                 break
             if body.action == REQUEUE and outcomes.follows_requeue(task):
                 continue
-            if _is_protected(task, body, outcomes):
+            if self._keeps_wait(task, body) or _is_protected(task, body, outcomes):
                 step.skipped_children += 1
                 continue
             if body.action == CANCEL:
@@ -130,6 +136,23 @@ class BulkActions:
             # Even without a match, since the log may hold tasks that have expired.
             self._store.deletion_index = self._context.index
         return command_pb2.CommandResult(bulk_update=step)
+
+    def _keeps_wait(self, task: Task, body: task_pb2.BulkUpdateTasksRequest) -> bool:
+        """Without it, a replay would give the flow other values than its stored steps have used.
+
+        Raises `Refused` if the request names this wait alone.
+        """
+        if body.action != task_pb2.BULK_ACTION_DELETE or not task.is_wait:
+            return False
+        is_kept = self._context.feature_level >= CONVERSATION_LEVEL
+        is_kept = is_kept and self._store.children.is_needed(task)
+        if is_kept and body.filter.task_id:
+            text = (
+                f"{task.task_id} is a sleep, signal or message that its flow may read again: "
+                f"delete the flow {task_id_of(task.parent)}, after you have cancelled it if need be"
+            )
+            raise refusal.refused(refusal.FAILED_PRECONDITION, "ILLEGAL_TRANSITION", text)
+        return is_kept
 
     def _delete(self, task: Task, step: task_pb2.BulkUpdateTasksResponse) -> bool:
         """Deletes its finished children first, since they have parts of its payload.
@@ -170,7 +193,7 @@ class BulkActions:
                 if not self._follows(task, body.action, changed):
                     continue
                 found.dependents += 1
-            elif _is_protected(task, body, outcomes):
+            elif self._keeps_wait(task, body) or _is_protected(task, body, outcomes):
                 found.skipped_children += 1
                 continue
             elif body.action == REQUEUE and self._dependencies.failed_dependency(task, changed):

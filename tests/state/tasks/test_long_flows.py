@@ -2,8 +2,9 @@
 
 import pytest
 
+from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
-from tests.state.snapshot_checks import restored, whole
+from tests.state.snapshot_checks import rest_of, restored, whole
 from tests.state.tasks.small_queue import LARGE
 from tests.state.tasks.test_signals import DAY_MS, HOUR_MS, WaitLog
 
@@ -273,6 +274,40 @@ def test_only_what_a_run_has_written_can_be_kept_and_it_is_not_written_again(log
     log.fail(flow)
     assert not write(log, log.take("flow"), b"2", 4)
     assert read(log, flow.task_id).data == b"one,2"
+
+
+@pytest.mark.parametrize("change", ["first wait", "same bytes", "other bytes", "message"])
+def test_a_snapshot_that_has_begun_does_not_see_a_later_change(log, change):
+    write(log, flow := log.begin(), b"one")
+    if change != "first wait":
+        flow = sleep(log, flow, "first")
+    if change == "message":
+        log.fail(flow)
+        flow = log.take("flow")
+        body = {"task_id": flow.task_id, "mailbox": "chat", "message_id": "a", "value": b"1"}
+        log.do(send_signal=body)
+    expected, encoder = whole(log.machine), log.machine.begin_snapshot()
+    if change == "first wait":
+        log.add_wait(flow)
+    elif change == "message":
+        log.do(add_wait=log.held(flow, mailbox="chat", duration_ms=1))
+    else:
+        write(log, flow, b"one" if change == "same bytes" else b"two")
+    assert rest_of(encoder) == expected
+
+
+def test_readers_are_woken_when_a_run_begins_and_when_it_discards_output(log):
+    write(log, flow := log.begin(), b"one")
+    topic = topics.task_output(flow.task_id)
+    log.fail(flow)
+    log.machine.take_touched()
+    flow = log.take("flow")
+    assert topic in log.machine.take_touched()
+    write(log, flow, b"one")
+    flow = sleep(log, flow, "first")
+    log.machine.take_touched()
+    log.suspend(flow)
+    assert topic in log.machine.take_touched()
 
 
 def test_a_requeue_from_the_start_discards_the_output(log):

@@ -7,7 +7,8 @@ from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
 from gaia_grpc.state.tasks import signals
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import bulk
-from tests.state.tasks.test_signals import HOUR_MS, WaitLog
+from tests.state.tasks.small_queue import LARGE
+from tests.state.tasks.test_signals import DAY_MS, HOUR_MS, WaitLog
 
 
 class MailLog(WaitLog):
@@ -90,6 +91,42 @@ def test_unread_messages_are_counted_even_after_they_were_removed(log):
     assert not log.tasks()._store.children.mailboxes._by_scope
     log.machine = restored(whole(log.machine))
     assert log.task(flow.task_id).unread_messages == 4
+
+
+@pytest.mark.parametrize("state", ["CLAIMED", "FAILED"])
+def test_what_a_flow_may_read_again_is_deleted_only_with_it(log, state):
+    log.post((flow := log.begin()).task_id, "a")
+    log.wait_for(flow, 0)
+    log.send(flow.task_id)
+    log.add_wait(flow, 1, sleep="pause", signal="")
+    log.advance(1)
+    if state == "FAILED":
+        log.fail(flow, permanent=True)
+    for each in log.children(flow.task_id).tasks:
+        body = {"action": "BULK_ACTION_DELETE", "filter": {"task_id": each.task_id}}
+        for refusal in (log.refuse(bulk_update_tasks=body), log.query(count_tasks=body).refusal):
+            assert f"delete the flow {flow.task_id}" in refusal.message
+    _, [step] = bulk(log, "DELETE", include_children=True, task_type="gaia wait")
+    assert (step.count, step.skipped_children) == (0, 4)
+    if state == "CLAIMED":
+        log.do(cancel_task={"task_id": flow.task_id})
+    assert bulk(log, "DELETE", task_id=flow.task_id)[0] == (1, 4)
+
+
+def test_a_signal_could_be_deleted_below_the_level():
+    log = MailLog(level=CONVERSATION_LEVEL - 1)
+    log.send(flow_id := log.enqueue("flow"))
+    assert bulk(log, "DELETE", task_id=log.children(flow_id).tasks[0].task_id)[0] == (1, 0)
+
+
+def test_neither_a_full_queue_nor_retention_removes_a_message():
+    log = MailLog(("task.max_mib", "16"))
+    log.post(flow_id := log.enqueue("flow"), "a", value := bytes(1_000))
+    for _ in range(20):
+        log.enqueue("large", payload=LARGE)
+        log.complete(log.take("large"))
+    log.advance(400 * DAY_MS)
+    assert log.waits(flow_id) == {"chat/a//message": ("COMPLETED", value)}
 
 
 def test_a_requeue_keeps_the_messages_unless_it_is_from_the_start(log):
