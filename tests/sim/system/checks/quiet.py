@@ -23,7 +23,8 @@ async def outlast_waits(world, pause_s=2):
 
 
 def _has_slow_disk(world, own):
-    return world.plan.disks_may_stall and own.leader_id == own.node_id
+    is_excused = own.leader_id == own.node_id or own.node_id in world.timeline.left_behind
+    return world.plan.disks_may_stall and is_excused
 
 
 def _leadership(world):
@@ -71,6 +72,7 @@ async def quiet_period(world):
     yield
     progress.check()
     watching.cancel()
+    timeline.left_behind.clear()
     timeline.counts["quiet seconds"] += round(KERNEL.now - progress.quiet_since_s)
     progress.quiet_since_s = timeline.quiet_since_s = math.inf
     timeline.note_fault("the quiet period ends")
