@@ -44,6 +44,9 @@ def conformance(
     no_route: Annotated[bool, _also("no-route", "a proxy that responds with 404")] = False,
     slow_upload: Annotated[bool, _also("slow-upload", "a result of 900 kB over 1 Mbit/s")] = False,
     error_texts: Annotated[bool, _also("error-texts", "long and unprintable error texts")] = False,
+    freeze_busy: Annotated[bool, _also("freeze-busy", "large results for a frozen peer")] = False,
+    renew_token: Annotated[bool, _also("renew-token", "TLS, and a token that changes")] = False,
+    single_address: Annotated[bool, _also("single-address", "only one peer's address")] = False,
 ) -> int:
     """Test your gRPC programs against faults of three peers.
 
@@ -69,6 +72,9 @@ def conformance(
             _run.NO_ROUTE: no_route,
             _run.SLOW_UPLOAD: slow_upload,
             _run.AWKWARD_ERRORS: error_texts,
+            _run.FREEZE_BUSY: freeze_busy,
+            _run.RENEW_TOKEN: renew_token,
+            _run.SINGLE_ADDRESS: single_address,
         }
         faults = [*(only or _run.FAULTS), *(fault for fault, chosen in optional.items() if chosen)]
         _run.run_test(programs, faults, _tell, balanced=balanced)

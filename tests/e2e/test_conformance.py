@@ -13,10 +13,12 @@ import pytest
 from gaia_grpc.cli.main import main
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import peer_environment
+from gaia_grpc.testing._conformance import _run
 from gaia_grpc.testing._conformance._programs import RULES
 from gaia_grpc.testing._conformance._run import (
     AWKWARD_ERRORS,
     FAULTS,
+    FREEZE_BUSY,
     NO_ROUTE,
     OPTIONAL_FAULTS,
     SLOW_LINE,
@@ -53,8 +55,21 @@ SPOILT = [
 ]
 """The rule, and the changes by which an example in Python breaks it."""
 IMPATIENT = ("patience", "worker", {"4 * deadline_s": "deadline_s"})
+BACKLOGGED = (
+    "backlog",
+    "worker",
+    {
+        "list(OPTIONS.items())": NO_DEADLINES_OR_KEEPALIVE["list(OPTIONS.items())"],
+        "timeout=deadline_s": "timeout=deadline_s + sent.ByteSize() / 20_000",
+    },
+)
+SPOILT_SDK = {
+    "token": ("connect(", "connect(credentials=shutil.copy(path, path + '.copy'), "),
+    "discovery": ("connect(", "connect(discover_peers=False, "),
+}
+"""The rule, and the change by which `SDK_WORKER` breaks it."""
 SDK_WORKER = """
-import asyncio, os
+import asyncio, os, shutil
 from gaia_grpc.client import Client, Worker
 
 async def sleep(job):
@@ -62,8 +77,9 @@ async def sleep(job):
     return b"slept " + job.payload
 
 async def main():
+    path = os.getenv("GAIA_CREDENTIALS")
     async with Client.connect(transport="{transport}") as client:
-        worker = Worker(client, name="sdk-{transport}", concurrency=4)
+        worker = Worker(client, name=os.environ["GAIA_TASK_TYPE"], concurrency=4)
         worker.task(os.environ["GAIA_TASK_TYPE"])(sleep)
         await worker.run(signals=True)
 
@@ -187,12 +203,33 @@ def test_programs_that_take_a_404_for_a_rejection_fail_without_a_route(tmp_path)
     ]
 
 
+@pytest.mark.long
+@pytest.mark.timeout(TIMEOUT_S)
+def test_a_worker_whose_deadlines_grow_with_its_results_fails_at_a_frozen_peer(tmp_path):
+    sound = shlex.join([sys.executable, str(EXAMPLES / "python/worker.py")])
+    spoilt = spoil(tmp_path / "backlogged", *BACKLOGGED[1:])
+    arguments = [f"--worker={sound}", f"--worker={spoilt}"]
+    done = run_conformance(arguments, TRANSPORTS[0], [FREEZE_BUSY])
+    assert [each["brokenRules"] for each in json.loads(done.stdout)["programs"]] == [
+        {},
+        {"backlog": "in freeze-busy, it paused for over 10 s"},
+    ]
+
+
 def test_each_rule_has_a_spoilt_example_and_the_page_names_all(tmp_path):
-    assert {rule for rule, *how in (*SPOILT, IMPATIENT) if spoil(tmp_path / rule, *how)} == set(
-        RULES
-    )
+    examples = (*SPOILT, IMPATIENT, BACKLOGGED)
+    rules = {rule for rule, *how in examples if spoil(tmp_path / rule, *how)}
+    assert rules | set(SPOILT_SDK) == set(RULES)
     page = (ROOT / "docs/apps/conformance.md").read_text()
     assert [name for name in (*RULES, *FAULTS, *OPTIONAL_FAULTS) if f"`{name}`" not in page] == []
+
+
+@pytest.mark.parametrize("fault", OPTIONAL_FAULTS)
+def test_an_option_adds_its_fault_to_the_usual_ones(fault, monkeypatch):
+    chosen = []
+    monkeypatch.setattr(_run, "run_test", lambda _, faults, *rest, **more: chosen.extend(faults))
+    assert main(["conformance", "--worker", "true", f"--{fault}"]) == 0
+    assert chosen == [*FAULTS, fault]
 
 
 @pytest.mark.parametrize(

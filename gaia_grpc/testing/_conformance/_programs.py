@@ -25,6 +25,9 @@ RULES = {
     "stop": "After SIGTERM, finish or release the running tasks, and call DeregisterSession.",
     "patience": "After DEADLINE_EXCEEDED, repeat the call with a longer deadline.",
     "errors": "Call FailTask whatever the error's text is, in valid UTF-8. Include the payload.",
+    "backlog": "Leave a silent peer within a fixed time, however many bytes wait for it.",
+    "discovery": "At the start, learn the other peers from GetStatus, and fail over to them.",
+    "token": "Use the file in GAIA_CREDENTIALS. After UNAUTHENTICATED, read it again and retry.",
     "cursor": "Resume with the last through_sequence as after_sequence.",
     "sequence": "Repeat a batch with the same source, epoch and sequence until it is answered.",
 }
@@ -51,9 +54,13 @@ class Program:
         self.rates: dict[str, float] = {}
         self.broken: dict[str, str] = {}
         """The first evidence for each broken rule."""
+        self.credentials = folder / f"{name}.json"
+        """Its file for a secure cluster."""
         self._output, self._errors = folder / f"{name}.out", folder / f"{name}.err"
 
     def start(self, variables: Mapping[str, str]) -> None:
+        """Starts it, for the first time or after `kill`."""
+        self.done = 0
         # These would lead it to another cluster, or to a school that this one lacks.
         foreign = ("GAIA_CREDENTIALS", "GAIA_SCHOOL")
         environment = {key: value for key, value in os.environ.items() if key not in foreign}

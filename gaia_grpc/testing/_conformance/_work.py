@@ -9,6 +9,7 @@ from itertools import zip_longest
 from typing import Any
 
 import grpc
+from gaia.access.v1 import access_pb2_grpc
 from gaia.alert.v1 import alert_pb2, alert_pb2_grpc
 from gaia.cluster.v1 import cluster_pb2, cluster_pb2_grpc
 from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
@@ -17,6 +18,7 @@ from gaia.session.v1 import session_pb2, session_pb2_grpc
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 from google.protobuf.message import Message
 
+from gaia_grpc.common.credentials import Credentials, open_channel
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
 from gaia_grpc.testing.process import PATIENCE_S
@@ -29,6 +31,9 @@ LARGE = BAD.ljust(1_000_000, b"!")
 LARGE_TASKS = 3
 PADDED = b"1".rjust(900_000, b"0")
 """The payload of a task whose result is as large."""
+HEAVY = b"2000".rjust(600_000, b"0")
+"""The same, of a task that runs until its worker's peer is frozen."""
+HEAVY_TASKS = 8
 ERROR_TEXTS = (
     b"proxy: <html>\r\n<head><title>502 Bad Gateway</title></head>\r\n",
     b"colours: \x1b[31merror\x1b[0m no such file",
@@ -38,6 +43,7 @@ ERROR_TEXTS = (
 )
 """Payloads that are no numbers. The first word of each must arrive in the task's error."""
 STUBS = (
+    access_pb2_grpc.AccessServiceStub,
     alert_pb2_grpc.AlertServiceStub,
     cluster_pb2_grpc.ClusterServiceStub,
     metrics_pb2_grpc.MetricsServiceStub,
@@ -53,7 +59,10 @@ def _about(task: task_pb2.Task) -> str:
 class Work:
     """It calls one peer, which the next fault spares. The SDK would follow the leader into it."""
 
-    def __init__(self, address: str, programs: Sequence[Program]) -> None:
+    def __init__(
+        self, address: str, programs: Sequence[Program], credentials: Credentials | None
+    ) -> None:
+        self._credentials = credentials
         self._programs = programs
         self._tasks: dict[Program, list[str]] = {each: [] for each in programs}
         self.rounds = 0
@@ -61,10 +70,11 @@ class Work:
         self._connect(address)
 
     def _connect(self, address: str) -> None:
-        self._channel = grpc.insecure_channel(address, [("grpc.use_local_subchannel_pool", 1)])
+        options = [("grpc.use_local_subchannel_pool", 1)]
+        signed, self._channel = open_channel(address, options, self._credentials)
         self._methods: dict[str, Any] = {}
         for stub in STUBS:
-            self._methods |= vars(stub(self._channel))
+            self._methods |= vars(stub(signed))
 
     def move_to(self, address: str) -> None:
         self.close()
@@ -73,7 +83,7 @@ class Work:
     def close(self) -> None:
         self._channel.close()
 
-    def _call(self, method: str, request: Message) -> Any:
+    def call(self, method: str, request: Message) -> Any:
         until_s = time.monotonic() + PATIENCE_S
         while True:
             try:
@@ -101,7 +111,7 @@ class Work:
             app_name=APP,
             metrics=[metrics_pb2.Metric(metric_type="help", value=1)],
         )
-        self._call("PublishMetrics", metrics_pb2.PublishMetricsRequest(batches=[batch]))
+        self.call("PublishMetrics", metrics_pb2.PublishMetricsRequest(batches=[batch]))
         for sender in self.sound(SENDER):
             sender.write(f"{sender.name} score {self.rounds}")
 
@@ -113,7 +123,7 @@ class Work:
         for worker in workers:
             request.tasks.add(task_type=worker.name, payload=payload, max_retries=max_retries)
         for worker, task in zip(
-            workers, self._call("BatchEnqueueTasks", request).tasks, strict=True
+            workers, self.call("BatchEnqueueTasks", request).tasks, strict=True
         ):
             self._tasks[worker].append(task.task_id)
         return {worker: self._tasks[worker][-1] for worker in workers}
@@ -124,7 +134,7 @@ class Work:
             request = task_pb2.BatchEnqueueTasksRequest(request_id=str(uuid.uuid4()))
             for _ in range(LARGE_TASKS):
                 request.tasks.add(task_type=worker.name, payload=LARGE, max_retries=0)
-            stored = self._call("BatchEnqueueTasks", request).tasks
+            stored = self.call("BatchEnqueueTasks", request).tasks
             self._tasks[worker] += [task.task_id for task in stored]
         return workers
 
@@ -132,14 +142,14 @@ class Work:
         request = cluster_pb2.UpdateSettingsRequest()
         for name, value in settings.items():
             request.changes.add(name=name, value=value)
-        self._call("UpdateSettings", request)
+        self.call("UpdateSettings", request)
 
     # --- looking
 
     def count(self) -> None:
         """Updates `done` of each program."""
         request = task_pb2.GetQueueStatsRequest(by_type=True, consistency=CONSISTENCY_LOCAL)
-        types = self._call("GetQueueStats", request).types
+        types = self.call("GetQueueStats", request).types
         ended = {each.task_type: each.completed + each.failed for each in types}
         for worker in self.sound(WORKER):
             worker.done = max(worker.done, ended.get(worker.name, 0))
@@ -157,12 +167,12 @@ class Work:
         return all(map(self.is_finished, self.sound()))
 
     def task(self, task_id: str) -> task_pb2.Task:
-        task: task_pb2.Task = self._call("GetTask", task_pb2.GetTaskRequest(task_id=task_id)).task
+        task: task_pb2.Task = self.call("GetTask", task_pb2.GetTaskRequest(task_id=task_id)).task
         return task
 
     def health(self) -> dict[str, int]:
         """Returns that of each session, by its id."""
-        listed = self._call("ListSessions", session_pb2.ListSessionsRequest(page_size=1000))
+        listed = self.call("ListSessions", session_pb2.ListSessionsRequest(page_size=1000))
         return {each.session_id: each.health for each in listed.sessions}
 
     # --- checking
@@ -220,7 +230,7 @@ class Work:
 
     def check_metrics(self, sender: Program) -> None:
         request = metrics_pb2.ListAggregatesRequest(classroom_id=CLASSROOM, page_size=1000)
-        windows = self._call("ListAggregates", request).aggregates
+        windows = self.call("ListAggregates", request).aggregates
         own = [part for each in windows if each.student_id == sender.name for part in each.metrics]
         count, total = sum(part.count for part in own), sum(part.sum for part in own)
         due = sum(range(self.rounds + 1))
