@@ -14,7 +14,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import peer_environment
 from gaia_grpc.testing._conformance import _run
-from gaia_grpc.testing._conformance._programs import RULES
+from gaia_grpc.testing._conformance._programs import RULES, Program
 from gaia_grpc.testing._conformance._run import (
     AWKWARD_ERRORS,
     FAULTS,
@@ -222,6 +222,12 @@ def test_each_rule_has_a_spoilt_example_and_the_page_names_all(tmp_path):
     assert rules | set(SPOILT_SDK) == set(RULES)
     page = (ROOT / "docs/apps/conformance.md").read_text()
     assert [name for name in (*RULES, *FAULTS, *OPTIONAL_FAULTS) if f"`{name}`" not in page] == []
+
+
+def test_the_report_shortens_a_long_line_of_errors(tmp_path):
+    program = Program("worker", "true", "worker-1", tmp_path)
+    (tmp_path / "worker-1.err").write_text(f"first\n{'x' * 100_000}\n")
+    assert program.last_errors() == ["first", "x" * 500]
 
 
 @pytest.mark.parametrize("fault", OPTIONAL_FAULTS)

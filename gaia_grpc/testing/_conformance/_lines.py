@@ -56,6 +56,7 @@ class Lines:
         for port in map(_port, node_ids):
             for name in self._names:
                 self._network.heal(port, name)
+                self._network.heal(name, port)
             self._network.accept(port)
 
     def lose_responses(self) -> None:

@@ -32,6 +32,8 @@ RULES = {
     "sequence": "Repeat a batch with the same source, epoch and sequence until it is answered.",
 }
 """The remedy for each."""
+MAX_LINE_LENGTH = 500
+"""Of a quoted error. A program may print a payload of a megabyte."""
 
 
 class Program:
@@ -94,7 +96,8 @@ class Program:
         return [words for words in map(str.split, lines) if words and words[0].isdecimal()]
 
     def last_errors(self) -> list[str]:
-        return self._errors.read_text(encoding="utf-8", errors="replace").splitlines()[-10:]
+        lines = self._errors.read_text(encoding="utf-8", errors="replace").splitlines()
+        return [line[:MAX_LINE_LENGTH] for line in lines[-10:]]
 
     def breaks(self, rule: str, evidence: str) -> None:
         self.broken.setdefault(rule, evidence)
