@@ -244,6 +244,27 @@ async def test_a_watch_leaves_a_peer_that_is_silent_from_the_start(cluster3):
             cluster3.resume(frozen)
 
 
+@pytest.mark.slow
+async def test_a_large_request_is_not_repeated_at_a_frozen_peer_behind_a_balancer(cluster3):
+    frozen, leader = await cluster3.aio.follower(), await cluster3.aio.leader()
+    request = Request(task_type="grade", payload=bytes(300_000))
+    with Network() as network:
+        line = network.link("balancer", frozen, cluster3.address(frozen))
+        address = network.link("app", "balancer", line)
+        async with Client.connect(address, discover_peers=False) as client:
+            for _ in range(2):  # the second call opens the stream
+                await client.tasks.enqueue("grade")
+            network.redirect("app", "balancer", cluster3.address(leader))
+            network.lose("balancer", frozen)
+            await client.call(
+                lambda peer: peer.tasks.EnqueueTask,
+                request,
+                timeout=PATIENCE_S,
+                attempt_timeout=0.3,
+            )
+        assert network.traffic("balancer", frozen).discarded_bytes < 1.5 * len(request.payload)
+
+
 async def test_the_deprecated_watch_still_tells_a_response_from_silence(peers, connect):
     stopped, other = peers
     client = await connect(stopped, other)

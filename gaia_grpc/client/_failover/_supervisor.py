@@ -135,6 +135,14 @@ class Supervisor:
         following = peers.preferred
         return following.address, now_s - following.failed_at >= peers.SUSPECT_S
 
+    def note_lost_upload(self, link: Link) -> None:
+        """Behind a load balancer, gives the retry of a large request a new connection.
+
+        On the old one it would pass for a slow upload, since new connections reach other peers.
+        """
+        if self.peers.may_be_balancer(link.peer.address):
+            self.peers.renew(link.peer)
+
     # --- failover
 
     def _on_suspect(self, link: Link) -> None:

@@ -134,6 +134,8 @@ class UnaryCall(Operation):
             # Otherwise a call that needs more than one attempt's time would never end well.
             self._attempt_s *= 4 if may_be_large(self._request) else 2
             self.patience_s = min(2 * self.patience_s, MAX_PATIENCE_S)
+            if self._size_bytes > LARGE_BYTES and self.link is not None:
+                self.supervisor.note_lost_upload(self.link)
             if step is Next.RAISE and (request_id := assign_request_id(self._request)):
                 failure.metadata = {**failure.metadata, REQUEST_ID: request_id}
         return step
