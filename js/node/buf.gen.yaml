@@ -5,6 +5,7 @@ inputs:
   - directory: ../../protos
     paths:
       - ../../protos/gaia/alert
+      - ../../protos/gaia/cluster
       - ../../protos/gaia/common
       - ../../protos/gaia/session
       - ../../protos/gaia/task

@@ -9,11 +9,16 @@ import signal
 import subprocess
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 
 import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 from gaia_grpc import __version__
-from gaia_grpc.app import App, Signal
+from gaia_grpc.app import App, Mailbox, Signal, step
 from gaia_grpc.client import Worker
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import Cluster, peer_environment
@@ -47,11 +52,47 @@ const hang = () => new Promise(() => {
   setInterval(() => {}, 1000);
   console.log("running");
 });
+process.once("SIGTERM", () => setTimeout(() => {
+  setTimeout(() => console.log("a second has passed"), 100);
+}, 1100));
 await connect({ log: console.log }).serve({ hang }, { graceMs: 3_600_000 });
 console.log("served");
 setTimeout(() => console.log("cleaned up"), 3000);
 """
+BLOCKER = """
+import { readSync } from "node:fs";
+import { connect } from "gaia-node";
+
+function block() {
+  console.log("blocking");
+  readSync(0, Buffer.alloc(1));
+}
+connect({ log: console.log }).serve({ block }, { concurrency: 2 });
+"""
+CHATTER = """
+import { setTimeout as sleep } from "node:timers/promises";
+import { connect } from "gaia-node";
+
+const gaia = connect();
+await gaia.enqueue("chat", null, { idempotencyKey: "ben" });
+const chat = (await gaia.find<string[]>("chat", "ben"))!;
+async function show(kind: string) {
+  let status = await chat.status();
+  while (status.state !== "BLOCKED" || status.waits[0]?.kind !== kind) {
+    status = await sleep(100).then(() => chat.status());
+  }
+  const hours = status.waits.map(({ until }) => Math.round((+until - Date.now()) / 3.6e6));
+  console.log(kind, status.waits[0].name, `${hours}`, `${status.steps}`, status.unreadMessages);
+}
+for (const text of ["ice", "ice"]) await chat.sendMessage("inbox", text, { messageId: "m-1" });
+await show("signal");
+await chat.send("start", true);
+await show("mailbox");
+for (const text of ["wood", "wood"]) await chat.sendMessage("inbox", text);
+console.log(...(await chat.result()));
+"""
 PATIENT_SESSIONS = {"session.degraded_after": "30m", "session.failed_after": "1h"}
+DAY = timedelta(days=1)
 
 pytestmark = pytest.mark.timeout(TIMEOUT_S)
 
@@ -82,7 +123,8 @@ def app(tmp_path_factory):
 
     shown = [code for language, code in BLOCKS if language == "ts"]
     programs = dict(zip(("count", "caller", "alerts"), shown, strict=True))
-    for name, code in (programs | {"approver": APPROVER, "stubborn": STUBBORN}).items():
+    programs |= {"approver": APPROVER, "stubborn": STUBBORN, "blocker": BLOCKER, "chatter": CHATTER}
+    for name, code in programs.items():
         (folder / f"{name}.ts").write_text(code, encoding="utf-8")
     for file in (*EXAMPLES.glob("*.js"), *PACKAGE.glob("test/*.ts")):
         shutil.copy(file, folder)
@@ -100,7 +142,11 @@ def node():
 @asynccontextmanager
 async def running(program, **variables):
     process = await asyncio.create_subprocess_exec(
-        node(), program, env=peer_environment(variables), stdout=subprocess.PIPE
+        node(),
+        program,
+        env=peer_environment(variables),
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
     )
     try:
         async with asyncio.timeout(4 * PATIENCE_S):
@@ -127,6 +173,7 @@ async def line_with(text, process):
 
 def run_tests(app, cluster, *arguments, **variables):
     """Returns the number of the tests in js/node/test that have passed; none may fail."""
+    variables["GAIA_DISCOVER_PEERS"] = "false"  # the tests' proxies must get all calls
     done = subprocess.run(
         [
             node(),
@@ -162,12 +209,26 @@ def test_it_has_a_licence_and_few_exports(app):
     assert names == "Fail GaiaError Retry TaskError connect\n"
 
 
+def write_public_certificate(folder):
+    """Returns a certificate for `localhost`, like that of a proxy at which TLS ends."""
+    key = ec.generate_private_key(ec.SECP256R1())
+    name, now = x509.Name.from_rfc4514_string("CN=localhost"), datetime.now(UTC)
+    builder = x509.CertificateBuilder(name, name, key.public_key(), 1, now - DAY, now + DAY)
+    builder = builder.add_extension(x509.SubjectAlternativeName([x509.DNSName("localhost")]), False)
+    (folder / "public.key").write_bytes(
+        key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+    )
+    (folder / "public.pem").write_bytes(builder.sign(key, SHA256()).public_bytes(Encoding.PEM))
+    return str(folder / "public.pem")
+
+
 def test_workers_and_callers(app):
+    variables = {"NODE_EXTRA_CA_CERTS": write_public_certificate(app.parent)}
     with Cluster(
         1, settings={**PATIENT_SESSIONS, "session.heartbeat_interval": "250ms"}
     ) as cluster:
-        peer_port = cluster.peer_addresses("n1")["n1"]
-        assert run_tests(app, cluster, *app.glob("*.test.js"), PEER_PORT_ADDRESS=peer_port) > 20
+        variables["PEER_PORT_ADDRESS"] = cluster.peer_addresses("n1")["n1"]
+        assert run_tests(app, cluster, *app.glob("*.test.js"), **variables) > 50
 
 
 def test_a_worker_with_a_peer_of_0_8_0(app, tmp_path):
@@ -207,6 +268,7 @@ async def test_a_second_signal_releases_the_tasks_and_the_program_goes_on(app, c
         worker.terminate()
         await line_with(b"waiting up to 3600 s for 1 task;", worker)
         assert (await client.tasks.get(task)).task.claimed_by
+        await line_with(b"a second has passed", worker)
         worker.terminate()
         await line_with(b"stopped, but a handler ignores job.signal", worker)
         await line_with(b"served", worker)
@@ -272,6 +334,62 @@ async def test_a_python_flow_runs_children_in_node_and_a_caller_approves_it(app,
             )
             cluster.resume(frozen)
             assert ("text", output) in BLOCKS
+
+
+async def test_a_caller_follows_a_flow_and_writes_to_its_mailbox(app, cluster1):
+    flows, start, inbox = App(), Signal("start", bool), Mailbox("inbox", str)
+
+    @flows.flow("chat")
+    async def chat(_: None) -> list[str]:
+        await step("greet", str, "Hello")
+        await start.wait(timeout=DAY)
+        return [await inbox.next(timeout=2 * DAY) for _ in range(3)]
+
+    async with cluster1.client() as client:
+        worker = Worker(client, name="flows")
+        await flows.register(worker)
+        async with worker:
+            output = await printed(app / "chatter.js", GAIA_CLUSTER=cluster1.addresses[0])
+    assert output == "signal start 24 greet 1\nmailbox inbox 48 greet 0\nice wood wood\n"
+
+
+async def test_a_bundled_worker_that_blocks_outlasts_its_claims_its_token_and_its_peer(
+    app, tmp_path
+):
+    bundle = tmp_path / "bundle.cjs"
+    options = ["--bundle", "--minify", "--keep-names", "--platform=node", f"--outfile={bundle}"]
+    run_tool("esbuild", app / "blocker.js", *options, cwd=app)
+    settings = {"task.claim_timeout": "12s"}
+    async with Cluster(3, secure=True, settings=settings) as cluster, cluster.client() as client:
+        file, given = add_principal(cluster, tmp_path, "worker"), cluster.follower()
+        tasks = [await client.tasks.enqueue("block", b"") for _ in range(2)]
+        async with running(
+            bundle, GAIA_CREDENTIALS=file, GAIA_CLUSTER=cluster.address(given)
+        ) as worker:
+            await line_with(b"blocking", worker)
+            await renewals(client, tasks, 1)
+            renew = ["access", "renew", "worker", "--now", "--to", tmp_path]
+            command = [gaia_program(), *renew, "--credentials", cluster.credentials]
+            await asyncio.to_thread(subprocess.run, command, check=True)
+            cluster.kill(given)
+            await renewals(client, tasks, 3)
+            worker.stdin.write(b"xx")
+            await line_with(b"the event loop was blocked for", worker)
+            for task in tasks:
+                assert await client.tasks.result(task) == b"null"
+                assert (await client.tasks.get(task)).task.retry_count == 0
+
+
+async def renewals(client, tasks, count):
+    """Waits until the claim of each task has been extended so often."""
+    for task in tasks:
+        ends = set()
+        while len(ends) <= count:
+            found = (await client.tasks.get(task)).task
+            assert found.retry_count == 0
+            ends.add(found.claim_expire_time.ToMilliseconds())
+            await asyncio.sleep(0.05)
+        count = 1  # the heartbeats that follow name all of them
 
 
 @pytest.mark.parametrize(

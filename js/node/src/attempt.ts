@@ -1,6 +1,7 @@
 // One claimed task: runs its handler, keeps its claim, and reports how it ended.
 
 import { randomUUID } from "node:crypto";
+import { setTimeout } from "node:timers";
 import { timestampMs } from "@bufbuild/protobuf/wkt";
 import type { CallOptions, Cluster } from "./cluster.js";
 import { Fail, GaiaError, Retry } from "./errors.js";
@@ -8,8 +9,9 @@ import { type Task, TaskService } from "./gen/gaia/task/v1/task_pb.js";
 import { Output } from "./output.js";
 import type { Claim, Session } from "./session.js";
 import { failureOf } from "./texts.js";
+import { guard } from "./uncaught.js";
 import { checkNumber, decode, encode } from "./values.js";
-import { pause } from "./waiting.js";
+import { atMost, pause } from "./waiting.js";
 
 const PROGRESS_INTERVAL_MS = 500;
 const SIGNAL_IGNORED_MS = 5000;
@@ -19,7 +21,10 @@ const MAX_FAILURES = 5;
 const MAX_HEARTBEATS = 15;
 const rpc = TaskService.method;
 
-/** One attempt at a task. */
+/**
+ * One attempt at a task. An error of its members that nothing catches, as in a stream's listener,
+ * fails only this attempt.
+ */
 export interface Job<Data = unknown> {
   /** The task's id, which is the same in each attempt. */
   readonly id: string;
@@ -60,6 +65,8 @@ const isLost = (error: unknown) =>
   error instanceof GaiaError && ["FAILED_PRECONDITION", "NOT_FOUND"].includes(error.code);
 
 export class Attempt implements Claim {
+  readonly token: bigint;
+  readonly renewalMs: number;
   isInHandler = true;
   /** Whether it only keeps a result for which the queue has no room. Then it needs no slot. */
   waitsForRoom = false;
@@ -67,15 +74,21 @@ export class Attempt implements Claim {
   readonly #task: Task;
   readonly #claim: { sessionId: string; taskId: string; claimToken: bigint };
   readonly #aborted = new AbortController();
+  /** That of `job.signal`. */
+  readonly #handlerAborted = new AbortController();
   /** Ends the renewals and the reports of progress. */
   readonly #finished = new AbortController();
   readonly #output: Output;
+  #failHandler: (error: unknown) => void = () => {};
   #progress = 0;
   #isSendingProgress = false;
 
   constructor(host: Host, task: Task) {
     this.#host = host;
     this.#task = task;
+    this.token = task.claimToken;
+    const { claimExpireTime: end, updateTime: start } = task;
+    this.renewalMs = end && start ? (timestampMs(end) - timestampMs(start)) / 3 : Infinity;
     this.#claim = { sessionId: task.claimedBy, taskId: task.taskId, claimToken: task.claimToken };
     this.#output = new Output(
       (offset, data) =>
@@ -88,7 +101,6 @@ export class Attempt implements Claim {
   /** Resolves once the handler has returned and its outcome is reported. Never rejects. */
   async run(handler: Handler): Promise<void> {
     const { session, log } = this.#host;
-    session.claims.set(this.#task.claimToken, this);
     void this.#renewShortClaim();
     try {
       await this.#runAndReport(handler);
@@ -107,6 +119,7 @@ export class Attempt implements Claim {
     this.#host.session.claims.delete(this.#task.claimToken);
     this.#finished.abort();
     this.#aborted.abort(new DOMException(why, "AbortError"));
+    this.#handlerAborted.abort(this.#aborted.signal.reason);
     const warning = `${this.#name} ignores job.signal, and keeps its slot: ${why}`;
     setTimeout(() => this.isInHandler && this.#host.log(warning), SIGNAL_IGNORED_MS).unref();
   }
@@ -141,29 +154,43 @@ export class Attempt implements Claim {
     return { signal: this.#aborted.signal, givesUp };
   }
 
+  #guarded<T>(action: () => T): T {
+    try {
+      return action();
+    } catch (error) {
+      guard(error as Error, () => this.#failHandler(error), this.#finished.signal);
+      throw error;
+    }
+  }
+
   #makeJob(): Job {
     const { taskId, retryCount, payload } = this.#task;
+    const { signal } = this.#handlerAborted;
     let data: unknown;
-    return {
-      id: taskId,
-      attempt: retryCount + 1,
-      payload,
-      get data() {
+    const readData = () =>
+      this.#guarded(() => {
         try {
           data ??= decode(payload, "the payload", "job.payload");
           return data;
         } catch (error) {
           throw new Fail((error as Error).message);
         }
+      });
+    return {
+      id: taskId,
+      attempt: retryCount + 1,
+      payload,
+      get data() {
+        return readData();
       },
-      signal: this.#aborted.signal,
+      signal,
       progress: (share) => {
-        checkNumber("progress", share, 0, 1);
+        this.#guarded(() => checkNumber("progress", share, 0, 1));
         this.#progress = share;
         void this.#sendProgress();
       },
       write: (text) => {
-        if (this.isInHandler && !this.#aborted.signal.aborted) this.#output.write(text);
+        if (this.isInHandler && !signal.aborted) this.#guarded(() => this.#output.write(text));
       },
     };
   }
@@ -182,9 +209,7 @@ export class Attempt implements Claim {
 
   /** Heartbeats renew a claim, unless its type's `claim_timeout` is too short for them. */
   async #renewShortClaim(): Promise<void> {
-    const { claimExpireTime, updateTime } = this.#task;
-    if (!claimExpireTime || !updateTime) return;
-    const intervalMs = (timestampMs(claimExpireTime) - timestampMs(updateTime)) / 3;
+    const intervalMs = this.renewalMs;
     if (intervalMs >= this.#host.session.busyIntervalMs) return;
     const { signal } = this.#finished;
     for (await pause(intervalMs, signal); !signal.aborted; await pause(intervalMs, signal)) {
@@ -192,15 +217,35 @@ export class Attempt implements Claim {
     }
   }
 
+  async #runHandler(handler: Handler): Promise<unknown> {
+    let uncaught: { error: unknown } | undefined;
+    const interrupted = new Promise<void>((resolve) => {
+      this.#failHandler = (error) => {
+        uncaught ??= { error };
+        this.#handlerAborted.abort(new DOMException(failureOf(error).error, "AbortError"));
+        resolve();
+      };
+    });
+    this.#host.session.showLife();
+    const result = (async () => handler(this.#makeJob()))();
+    const ended = result.catch(() => {});
+    await Promise.race([ended, interrupted]);
+    if (!uncaught) return result;
+    // The error may have broken a stream for whose end the handler waits.
+    await atMost(SIGNAL_IGNORED_MS, ended);
+    throw uncaught.error;
+  }
+
   async #runAndReport(handler: Handler): Promise<void> {
     let report: () => Promise<void>;
     try {
-      const result = await handler(this.#makeJob());
+      const result = await this.#runHandler(handler);
       report = () => this.#complete(result).catch((error) => this.#fail(error));
     } catch (error) {
       report = () => this.#fail(error);
     }
     this.isInHandler = false;
+    this.#host.session.showLife();
     if (!this.#aborted.signal.aborted) await report();
   }
 

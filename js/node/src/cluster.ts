@@ -11,10 +11,12 @@ import {
 } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import type { Connection } from "./connection.js";
+import { authorization } from "./credentials.js";
 import { GaiaError } from "./errors.js";
 import { Peers } from "./peers.js";
 import type { Settings } from "./settings.js";
 import { onAbort, pause } from "./waiting.js";
+import type { Watched } from "./watchdog.js";
 
 const SILENCE_MS = 3000;
 const MAX_SILENCE_MS = 120_000;
@@ -35,6 +37,7 @@ const NO_RESPONSE = [
   Code.Internal,
   Code.Unknown,
 ];
+const NO_UPLOAD = { bytes: 0, wasSilent: false };
 const FINAL_IN_GRPC = /Method not found!|larger than|metadata (size|has)/;
 const UNKNOWN_METHOD = /no such method|Method not found!/;
 
@@ -51,6 +54,13 @@ class Failures {
   readonly startMs = performance.now();
   count = 0;
   silenceMs = SILENCE_MS;
+
+  /** `token` is that of the last try. */
+  constructor(public token = "") {}
+}
+
+function newTry(method: { name: string }, controller: AbortController): Watched {
+  return { method: method.name, controller, startMs: performance.now(), hasResponse: false };
 }
 
 function toGaiaError(error: ConnectError, address?: string): GaiaError {
@@ -65,15 +75,14 @@ function toGaiaError(error: ConnectError, address?: string): GaiaError {
 export class Cluster {
   readonly #peers: Peers;
   readonly #log: Settings["log"];
-  /** With this header, a peer that is cut off rejects calls at once. */
-  readonly #headers: Record<string, string> = { "gaia-require-leader": "true" };
+  readonly #credentials: Settings["credentials"];
   #warnedMs = -Infinity;
   #streams = 0;
 
   constructor(settings: Settings) {
-    this.#peers = new Peers(settings);
+    this.#peers = new Peers(settings.addresses);
     this.#log = settings.log;
-    if (settings.credentials) this.#headers.authorization = `Bearer ${settings.credentials.token}`;
+    this.#credentials = settings.credentials;
   }
 
   /** Repeats a call until a peer responds. Throws a rejection as a `GaiaError`. */
@@ -90,12 +99,15 @@ export class Cluster {
       let used: Connection | undefined;
       let failure: unknown;
       try {
-        const { connection, release } = await this.#peers.acquire(bytes, options.signal);
+        const upload = { bytes, wasSilent: failures.silenceMs > SILENCE_MS };
+        const { connection, release } = await this.#peers.acquire(upload, options.signal);
         used = connection;
-        cleanUps.push(release, used.watch(failures.silenceMs + (options.waitMs ?? 0), call));
-        const { transport } = used;
-        return (await transport.unary(method, call.signal, MAX_CALL_MS, this.#headers, request))
-          .message;
+        const watched = newTry(method, call);
+        const unwatch = used.watchdog.watch(watched, failures.silenceMs + (options.waitMs ?? 0));
+        cleanUps.push(unwatch, () => release(watched.hasResponse));
+        const headers = this.#headers(failures);
+        const transport = used.transport(watched);
+        return (await transport.unary(method, call.signal, MAX_CALL_MS, headers, request)).message;
       } catch (error) {
         failure = call.signal.aborted ? call.signal : error;
       } finally {
@@ -131,17 +143,19 @@ export class Cluster {
       let failure: unknown = new Error("the peer ended the stream");
       this.#streams += 1;
       try {
-        const { connection, release } = await this.#peers.acquire(0, signal);
+        const { connection, release } = await this.#peers.acquire(NO_UPLOAD, signal);
         used = connection;
-        cleanUps.push(release);
-        unwatch = used.watch(failures.silenceMs + extraMs, call);
-        const stream = await used.transport.stream(method, call.signal, 0, this.#headers, input);
+        cleanUps.push(() => release(false));
+        const watched = newTry(method, call);
+        unwatch = used.watchdog.watch(watched, failures.silenceMs + extraMs);
+        const headers = this.#headers(failures);
+        const stream = await used.transport(watched).stream(method, call.signal, 0, headers, input);
         for await (const message of stream.message) {
           unwatch(); // the time that the consumer takes is no silence
           yield message;
           signal?.throwIfAborted();
-          failures = new Failures();
-          unwatch = used.watch(failures.silenceMs + extraMs, call);
+          failures = new Failures(failures.token);
+          unwatch = used.watchdog.watch(watched, failures.silenceMs + extraMs);
         }
       } catch (error) {
         failure = call.signal.aborted ? call.signal : error;
@@ -151,6 +165,12 @@ export class Cluster {
       }
       await this.#recover(failure, used, failures, { signal });
     }
+  }
+
+  #headers(failures: Failures): Record<string, string> {
+    failures.token = this.#credentials?.content.token ?? "";
+    // With this header, a peer that is cut off rejects calls at once.
+    return { "gaia-require-leader": "true", ...authorization(failures.token) };
   }
 
   /** Throws a rejection. After any other failure, prepares the next try. A signal means silence. */
@@ -168,13 +188,15 @@ export class Cluster {
     // A proxy's status, such as the 404 of a missing route, is never a rejection.
     const isFromPeer = error.metadata.has("gaia-reason") || FINAL_IN_GRPC.test(error.rawMessage);
     if (isFromPeer && !isBusy && !NO_RESPONSE.includes(error.code)) {
+      const isTokenRejected = error.code === Code.Unauthenticated;
+      if (isTokenRejected && (await this.#credentials?.replaces(failures.token, signal))) return;
       throw toGaiaError(error, used?.address);
     }
 
     failures.count += 1;
     if (isSilent) failures.silenceMs = Math.min(2 * failures.silenceMs, MAX_SILENCE_MS);
-    if (used && !isBusy) this.#peers.leave(used);
     const cause = used ? `${used.address}: ${error.rawMessage}` : error.rawMessage;
+    if (used && !isBusy) this.#peers.leave(used, cause);
     if (givesUp?.(failures.count)) {
       if (isBusy) throw toGaiaError(error);
       const message = `no peer completed the call: ${cause}`;

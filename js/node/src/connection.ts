@@ -1,37 +1,55 @@
 // One HTTP/2 connection to one peer. The SDK owns the socket, so that it can tell a slow line from
 // a frozen peer, and so that an idle or half-open connection never keeps the process alive.
 
+import dns from "node:dns";
 import http2 from "node:http2";
 import net from "node:net";
 import tls from "node:tls";
 import type { Transport } from "@connectrpc/connect";
 import { createGrpcTransport } from "@connectrpc/connect-node";
-import type { Credentials } from "./settings.js";
+import type { Credentials } from "./credentials.js";
+import { type Leave, type Upload, UploadWindow } from "./uploads.js";
 import { onAbort } from "./waiting.js";
+import { Watchdog, type Watched } from "./watchdog.js";
 
 /** The name in every peer's certificate. */
-const SERVER_NAME = "cluster.gaia";
+export const SERVER_NAME = "cluster.gaia";
 const IDLE_MS = 60_000;
-const TICK_MS = 250;
-/** More than the progress messages of a stream amount to. */
-const DOWNLOAD_BYTES = 4096;
-/** An upload shows no progress, so it gets the time that it needs at 800 kbit/s. */
-const UPLOAD_MS_PER_BYTE = 0.01;
+/** A longer time says more about this process than about the line. */
+const MAX_HANDSHAKE_MS = 3000;
 /** Node's default of 10 MB would reject new calls beside a few large results. */
 const SESSION_MEMORY_MB = 4096;
 
+/** Starts at any address of a name, so that a frozen peer does not get every new connection. */
+const lookUpRotated: net.LookupFunction = (host, options, done) =>
+  dns.lookup(host, options, (error, found, family) => {
+    if (!Array.isArray(found)) return done(error, found, family);
+    const first = Math.floor(Math.random() * found.length);
+    done(error, [...found.slice(first), ...found.slice(0, first)]);
+  });
+
+function openSocket(host: string, port: number, credentials: Credentials | undefined): net.Socket {
+  const target = { host, port, lookup: lookUpRotated };
+  if (!credentials) return net.connect(target);
+  const { ca } = credentials;
+  const trust = ca ? { ca, servername: SERVER_NAME } : net.isIP(host) ? {} : { servername: host };
+  return tls.connect({ ...target, ...trust, ALPNProtocols: ["h2"] });
+}
+
 export class Connection {
-  readonly transport: Transport;
+  readonly watchdog: Watchdog;
+  readonly #origin: string;
   readonly #socket: net.Socket;
   readonly #session: http2.ClientHttp2Session;
+  readonly #uploads = new UploadWindow();
   #calls = 0;
-  #uploadBytes = 0;
   #isRetired = false;
 
   /** Resolves once the peer has sent its settings, which a frozen peer never does. */
   static open(address: string, credentials: Credentials | undefined, signal: AbortSignal) {
     return new Promise<Connection>((resolve, reject) => {
       const connection = new Connection(address, credentials);
+      const startMs = performance.now();
       const fail = (cause: string) => {
         remove();
         connection.#destroy();
@@ -43,11 +61,13 @@ export class Connection {
       };
       const hint = credentials ? "" : " (a secure cluster needs GAIA_CREDENTIALS)";
       const onClose = () => fail(`the connection was closed${hint}`);
-      const remove = onAbort(signal, () => fail("no response"));
+      let remove = () => {};
+      remove = onAbort(signal, () => fail("no response"));
       const session = connection.#session.once("error", onError).once("close", onClose);
       session.once("remoteSettings", () => {
         remove();
         session.off("error", onError).off("close", onClose).unref();
+        connection.watchdog.handshakeMs = Math.min(performance.now() - startMs, MAX_HANDSHAKE_MS);
         resolve(connection);
       });
     });
@@ -60,19 +80,32 @@ export class Connection {
     const url = new URL(`${credentials ? "https" : "http"}://${address}`);
     const host = url.hostname.replace(/^\[|\]$/g, "");
     const port = Number(address.slice(address.lastIndexOf(":") + 1));
-    const secure = { ca: credentials?.ca, servername: SERVER_NAME, ALPNProtocols: ["h2"] };
-    this.#socket = credentials ? tls.connect({ host, port, ...secure }) : net.connect(port, host);
+    this.#socket = openSocket(host, port, credentials);
     const options = { createConnection: () => this.#socket, maxSessionMemory: SESSION_MEMORY_MB };
     const session = http2.connect(url, options);
     session.on("error", () => {}); // each running call gets the error too
     session.setTimeout(IDLE_MS, () => this.retire());
     this.#session = session;
-    this.transport = createGrpcTransport({
-      baseUrl: url.origin,
+    this.#origin = url.origin;
+    this.watchdog = new Watchdog({
+      bytesRead: () => this.#socket.bytesRead,
+      uploadMs: () => this.#uploads.neededMs,
+      ping: () => session.destroyed || session.ping(() => {}),
+      close: () => this.#destroy(),
+    });
+  }
+
+  /** Returns the transport for one call. The watchdog learns of each part of its response. */
+  transport(call?: Watched): Transport {
+    return createGrpcTransport({
+      baseUrl: this.#origin,
       sessionManager: {
-        authority: url.origin,
-        request: async (method, path, headers) =>
-          session.request({ ...headers, ":method": method, ":path": path }),
+        authority: this.#origin,
+        request: async (method, path, headers) => {
+          const stream = this.#session.request({ ...headers, ":method": method, ":path": path });
+          // Without the pause, the listener would take the data from the transport.
+          return call ? stream.pause().on("data", () => this.watchdog.hear(call)) : stream;
+        },
         notifyResponseByteRead: () => {},
       },
     });
@@ -83,41 +116,28 @@ export class Connection {
     return this.#calls < (this.#session.remoteSettings.maxConcurrentStreams ?? Infinity);
   }
 
-  /** Counts a call until the returned function is called. */
-  use(requestBytes: number): () => void {
+  /**
+   * Waits for the call's turn, and counts it until the returned function is called. Returns nothing
+   * if the call must use another connection.
+   */
+  async use(upload: Upload, signal: AbortSignal | undefined): Promise<Leave | undefined> {
+    const leave = await this.#uploads.enter(upload, signal);
+    if (!leave || !this.acceptsCalls) {
+      leave?.(false);
+      return undefined;
+    }
     this.#calls += 1;
-    this.#uploadBytes += requestBytes;
-    return () => {
+    return (isDelivered) => {
       this.#calls -= 1;
-      this.#uploadBytes -= requestBytes;
+      leave(isDelivered);
       if (this.#isRetired) this.retire();
     };
   }
 
-  /**
-   * Aborts a call after `limitMs` without a download in progress, plus the time for uploads. The
-   * timer keeps the process alive until the returned function is called.
-   */
-  watch(limitMs: number, call: AbortController): () => void {
-    let bytesRead = this.#socket.bytesRead;
-    let uploadBytes = 0;
-    // Counting ticks leaves out the time in which this process did not run.
-    let silentMs = 0;
-    const timer = setInterval(() => {
-      silentMs += TICK_MS;
-      uploadBytes = Math.max(uploadBytes, this.#uploadBytes);
-      if (this.#socket.bytesRead - bytesRead > DOWNLOAD_BYTES) {
-        bytesRead = this.#socket.bytesRead;
-        silentMs = 0;
-      }
-      if (silentMs >= limitMs + uploadBytes * UPLOAD_MS_PER_BYTE) call.abort();
-    }, TICK_MS);
-    return () => clearInterval(timer);
-  }
-
-  /** Closes the connection once its running calls have ended. */
-  retire(): void {
+  /** Closes the connection once its running calls have ended. Waiting ones get the `failure`. */
+  retire(failure?: Error): void {
     this.#isRetired = true;
+    this.#uploads.dismiss(failure);
     if (this.#calls === 0) this.#destroy();
   }
 

@@ -49,3 +49,16 @@ export class Retry extends Error {
     this.afterMs = options.afterMs;
   }
 }
+
+// A program may load several copies of the package, such as by `import` and by `require`.
+for (const [name, kind] of Object.entries({ GaiaError, TaskError, Fail, Retry })) {
+  const mark = Symbol.for(`gaia-node.${name}`);
+  Object.defineProperty(kind.prototype, mark, { value: true });
+  Object.defineProperty(kind, Symbol.hasInstance, {
+    value(this: unknown, value: unknown) {
+      const isSubclass = this !== kind;
+      if (isSubclass) return Function.prototype[Symbol.hasInstance].call(this, value);
+      return typeof value === "object" && value !== null && mark in value;
+    },
+  });
+}

@@ -4,11 +4,13 @@ import { type AlertEvent, type AlertOptions, followAlerts } from "./alerts.js";
 import type { Handler } from "./attempt.js";
 import { Cluster } from "./cluster.js";
 import { type ConnectOptions, readSettings } from "./settings.js";
-import { type EnqueueOptions, enqueue, type Task, taskOf } from "./tasks.js";
+import { type Abortable, type EnqueueOptions, enqueue, find, type Task, taskOf } from "./tasks.js";
 import { type ServeOptions, serve } from "./worker.js";
 
 export type { Handler, Job } from "./attempt.js";
 export { Fail, GaiaError, Retry, TaskError } from "./errors.js";
+export type { OpenWait, TaskStatus } from "./status.js";
+export type { MessageOptions } from "./tasks.js";
 export type { AlertEvent, AlertOptions, ConnectOptions, EnqueueOptions, ServeOptions, Task };
 
 /** A client of one cluster. It needs no closing: only running calls keep the process alive. */
@@ -27,6 +29,12 @@ export interface Gaia {
   ): Promise<Task<Result>>;
   /** Returns the handle of an existing task, without a call. */
   task<Result = unknown>(id: string): Task<Result>;
+  /** Returns the newest task of this type and idempotency key that the program may read. */
+  find<Result = unknown>(
+    type: string,
+    idempotencyKey: string,
+    options?: Abortable,
+  ): Promise<Task<Result> | undefined>;
   /**
    * Yields each alert event once and in order, also if peers fail. Alerts about students need the
    * role `teacher` or `operator`; a `reader` gets only those about the cluster.
@@ -34,14 +42,16 @@ export interface Gaia {
   alerts(options?: AlertOptions): AsyncIterableIterator<AlertEvent>;
 }
 
-/** Returns a client, which connects at its first call. */
+/** Returns a client, which connects at its first call. Share it: each has its own connection. */
 export function connect(options: ConnectOptions = {}): Gaia {
   const settings = readSettings(options);
   const cluster = new Cluster(settings);
+  const caller = { cluster, checkOptions: settings.checkOptions };
   return {
     serve: (handlers, options = {}) => serve(settings, handlers, options),
-    enqueue: (type, data, options = {}) => enqueue(cluster, type, data, options),
-    task: (id) => taskOf(cluster, id),
+    enqueue: (type, data, options = {}) => enqueue(caller, type, data, options),
+    task: (id) => taskOf(caller, id),
+    find: (type, key, options = {}) => find(caller, type, key, options),
     alerts: (options = {}) => followAlerts(cluster, options),
   };
 }

@@ -1,7 +1,9 @@
 // Chooses the peer that gets the calls, and keeps it until a call fails there.
 
-import { Connection } from "./connection.js";
-import type { Settings } from "./settings.js";
+import { clearInterval, setInterval } from "node:timers";
+import type { AddressBook } from "./addresses.js";
+import type { Connection } from "./connection.js";
+import type { Upload } from "./uploads.js";
 import { orAbort, pause } from "./waiting.js";
 
 /** The head start of each peer over the next one. */
@@ -10,40 +12,54 @@ const CONNECT_MS = 2000;
 const MAX_CONNECT_MS = 10_000;
 
 export class Peers {
-  readonly #settings: Settings;
+  readonly #book: AddressBook;
   /** In the order of preference. It starts at random, which spreads clients over the peers. */
   #addresses: string[];
   #current: Connection | undefined;
   #opening: Promise<void> | undefined;
   #connectMs = CONNECT_MS;
 
-  constructor(settings: Settings) {
-    const first = Math.floor(Math.random() * settings.addresses.length);
-    this.#addresses = [...settings.addresses.slice(first), ...settings.addresses.slice(0, first)];
-    this.#settings = settings;
+  constructor(book: AddressBook) {
+    const first = Math.floor(Math.random() * book.given.length);
+    this.#addresses = [...book.given.slice(first), ...book.given.slice(0, first)];
+    this.#book = book;
   }
 
   /** Returns a connection that counts this call until `release` is called. */
-  async acquire(requestBytes: number, signal: AbortSignal | undefined) {
-    while (!this.#current?.acceptsCalls) {
-      this.#opening ??= this.#open().finally(() => {
-        this.#opening = undefined;
-      });
-      await orAbort(this.#opening, signal);
+  async acquire(upload: Upload, signal: AbortSignal | undefined) {
+    for (;;) {
+      const connection = this.#current;
+      if (connection?.acceptsCalls) {
+        this.#book.refresh(connection);
+        const release = await connection.use(upload, signal);
+        if (release) return { connection, release };
+      } else {
+        this.#opening ??= this.#open().finally(() => {
+          this.#opening = undefined;
+        });
+        await orAbort(this.#opening, signal);
+      }
     }
-    return { connection: this.#current, release: this.#current.use(requestBytes) };
   }
 
   /** Gives later calls a new connection, which behind a load balancer may reach another peer. */
-  leave(connection: Connection): void {
+  leave(connection: Connection, cause: string): void {
     if (connection !== this.#current) return;
-    connection.retire();
+    connection.retire(new Error(cause));
+    this.#updateAddresses();
     this.#current = undefined;
     const others = this.#addresses.filter((address) => address !== connection.address);
     this.#addresses = [...others, connection.address];
   }
 
+  #updateAddresses(): void {
+    const known = [...this.#book.given, ...this.#book.discovered];
+    const kept = this.#addresses.filter((address) => known.includes(address));
+    this.#addresses = [...kept, ...known.filter((address) => !kept.includes(address))];
+  }
+
   async #open(): Promise<void> {
+    this.#updateAddresses();
     this.#current?.retire();
     const ended = new AbortController();
     // Counting ticks leaves out the time in which this process was too busy to see a response.
@@ -52,8 +68,11 @@ export class Peers {
     const tries = this.#addresses.map(async (address, place) => {
       if (place > 0) await pause(place * STAGGER_MS, ended.signal);
       ended.signal.throwIfAborted();
-      const connection = await Connection.open(address, this.#settings.credentials, ended.signal);
-      if (connection.acceptsCalls && !ended.signal.aborted) return connection;
+      const connection = await this.#book.connect(address, ended.signal);
+      if (connection.acceptsCalls && !ended.signal.aborted) {
+        ended.abort(); // another check may end in the same moment
+        return connection;
+      }
       connection.retire();
       throw new Error(`${address}: the peer accepts no calls`);
     });

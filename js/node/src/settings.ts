@@ -1,59 +1,83 @@
 // Finds the peers and the credentials, in the same order as the Python SDK.
 
-import { readFileSync } from "node:fs";
+import { AddressBook, isAddress } from "./addresses.js";
+import { CredentialsFile } from "./credentials.js";
 
 export interface ConnectOptions {
-  /** `HOST:PORT` of each peer. By default `GAIA_CLUSTER`, then those of the credentials file. */
+  /** `HOST:PORT` of some peers. By default `GAIA_CLUSTER`, then those of the credentials file. */
   cluster?: string | readonly string[];
   /** The path of a secure cluster's credentials file. By default `GAIA_CREDENTIALS`. */
   credentials?: string;
+  /**
+   * With `false`, only the addresses of `cluster` are called, and none that a peer advertises. By
+   * default `GAIA_DISCOVER_PEERS` decides, or it is `true`.
+   */
+  discoverPeers?: boolean;
   /** Gets warnings, such as failed attempts and outages. By default they go to stderr. */
   log?: (message: string) => void;
 }
 
-export interface Credentials {
-  addresses?: string[];
-  ca: string;
-  token: string;
-}
-
+/** What all connections of a client share. */
 export interface Settings {
-  addresses: string[];
-  credentials: Credentials | undefined;
+  addresses: AddressBook;
+  credentials: CredentialsFile | undefined;
+  /** Never throws. */
   log: (message: string) => void;
+  /** Warns once of each option that is not among the known ones. */
+  checkOptions: (call: string, options: object, known: readonly string[]) => void;
 }
 
 const LOCAL_PEERS = ["127.0.0.1:50051", "127.0.0.1:50052", "127.0.0.1:50053"];
+const MAX_OPTION_WARNINGS = 100;
 
-function readCredentials(path: string): Credentials {
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch (cause) {
-    const why = (cause as Error).message;
-    throw new Error(`the credentials file ${path} can't be read: ${why}`, { cause });
-  }
-  try {
-    const file = JSON.parse(text);
-    if (typeof file.ca === "string" && typeof file.token === "string") return file;
-  } catch {
-    // The parser's message would quote the token.
-  }
-  throw new TypeError(`${path} is not a credentials file of \`gaia access add\``);
+function discoversByDefault(): boolean {
+  const value = (process.env.GAIA_DISCOVER_PEERS ?? "").trim().toLowerCase();
+  if (["", "1", "true", "yes", "on"].includes(value)) return true;
+  if (["0", "false", "no", "off"].includes(value)) return false;
+  throw new TypeError(`GAIA_DISCOVER_PEERS must be true or false, not ${JSON.stringify(value)}`);
+}
+
+function parseAddresses(named: string | readonly string[]): string[] {
+  const listed = typeof named === "string" ? named.split(",") : named;
+  const addresses = listed.map((address) => address.trim()).filter(Boolean);
+  if (addresses.length === 0) throw new TypeError("the list of peers is empty");
+  const wrong = addresses.find((address) => !isAddress(address));
+  if (wrong === undefined) return addresses;
+  throw new TypeError(`a peer's address must be HOST:PORT, but is ${JSON.stringify(wrong)}`);
+}
+
+function makeLog(log: ConnectOptions["log"]): Settings["log"] {
+  const toStderr = (message: string) => console.error(`gaia: ${message}`);
+  if (!log) return toStderr;
+  return (message) => {
+    // This also catches the rejection of an async function.
+    new Promise((resolve) => resolve(log(message))).catch((error) =>
+      toStderr(`${message} (the option log failed: ${error?.message})`),
+    );
+  };
+}
+
+function makeOptionCheck(log: Settings["log"]): Settings["checkOptions"] {
+  const warnings = new Set<string>();
+  return (call, options, known) => {
+    for (const name of Object.keys(options ?? {})) {
+      if (known.includes(name) || warnings.size >= MAX_OPTION_WARNINGS) continue;
+      const warning = `${call} ignores the option ${JSON.stringify(name)}; it takes ${known.join(", ")}`;
+      if (!warnings.has(warning)) log(warning);
+      warnings.add(warning);
+    }
+  };
 }
 
 export function readSettings(options: ConnectOptions): Settings {
   if (typeof options !== "object") throw new TypeError("connect takes { cluster: ADDRESSES }");
+  const log = makeLog(options.log);
+  const checkOptions = makeOptionCheck(log);
+  checkOptions("connect", options, ["cluster", "credentials", "discoverPeers", "log"]);
   const path = options.credentials ?? process.env.GAIA_CREDENTIALS;
-  const credentials = path ? readCredentials(path) : undefined;
-  const named = options.cluster || process.env.GAIA_CLUSTER || credentials?.addresses;
-  const listed = typeof named === "string" ? named.split(",") : (named ?? LOCAL_PEERS);
-  const addresses = listed.map((address) => address.trim()).filter(Boolean);
-  if (addresses.length === 0) throw new TypeError("the list of peers is empty");
-  for (const address of addresses) {
-    if (/^[^/]+:\d+$/.test(address) && URL.canParse(`http://${address}`)) continue;
-    throw new TypeError(`a peer's address must be HOST:PORT, but is ${JSON.stringify(address)}`);
-  }
-  const log = options.log ?? ((message) => console.error(`gaia: ${message}`));
-  return { addresses, credentials, log };
+  const credentials = path ? new CredentialsFile(path) : undefined;
+  const named = options.cluster || process.env.GAIA_CLUSTER || credentials?.content.addresses;
+  const discovers = options.discoverPeers ?? discoversByDefault();
+  const addresses = new AddressBook(parseAddresses(named ?? LOCAL_PEERS), discovers, credentials);
+  return { addresses, credentials, log, checkOptions };
 }

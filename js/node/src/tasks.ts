@@ -3,8 +3,10 @@
 import { randomUUID } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { CallOptions, Cluster } from "./cluster.js";
-import { MAX_DELAY_MS, TaskError } from "./errors.js";
+import { GaiaError, MAX_DELAY_MS, TaskError } from "./errors.js";
 import { TaskService, TaskState } from "./gen/gaia/task/v1/task_pb.js";
+import type { Settings } from "./settings.js";
+import { readStatus, type TaskStatus } from "./status.js";
 import { cleanText, MAX_ERROR_CHARACTERS } from "./texts.js";
 import { checkInteger, checkNumber, decode, encode, withSortedKeys } from "./values.js";
 
@@ -13,7 +15,24 @@ const RETRY_FOR_MS = 30_000;
 const MIN_TRIES = 4;
 const rpc = TaskService.method;
 
-interface Abortable {
+const ENQUEUE_OPTIONS = [
+  "idempotencyKey",
+  "priority",
+  "maxRetries",
+  "delayMs",
+  "deadlineMs",
+  "fairKey",
+  "account",
+  "signal",
+] satisfies (keyof EnqueueOptions)[];
+
+/** What a caller's functions need of their client. */
+export interface Caller {
+  cluster: Cluster;
+  checkOptions: Settings["checkOptions"];
+}
+
+export interface Abortable {
   /** Ends the call, which then throws the signal's reason. It does not cancel the task. */
   signal?: AbortSignal;
 }
@@ -33,11 +52,25 @@ export interface EnqueueOptions extends Abortable {
   fairKey?: string;
   /** The account whose budget pays. */
   account?: string;
+  // TypeScript checks only literals for unknown keys. These are the usual options of other queues.
+  /** @deprecated There is no such option; use `delayMs`. */
+  delay?: never;
+  /** @deprecated There is no such option; use `maxRetries`. */
+  attempts?: never;
+  /** @deprecated There is no such option; use `idempotencyKey`. */
+  jobId?: never;
+}
+
+export interface MessageOptions extends Abortable {
+  /** A mailbox takes each id once, which makes a repeated call safe. The default is a new one. */
+  messageId?: string;
 }
 
 /** The handle of a task. */
 export interface Task<Result = unknown> {
   readonly id: string;
+  /** Returns the task's state, progress, open waits and finished steps. */
+  status(options?: Abortable): Promise<TaskStatus>;
   /**
    * Waits for the task's end. Returns its JSON result, or throws a `TaskError`. Throws a
    * `TypeError` if the result is not JSON, or has an integer that JavaScript would round.
@@ -54,6 +87,8 @@ export interface Task<Result = unknown> {
   cancel(reason?: string, options?: Abortable): Promise<void>;
   /** Sends the value of a signal to a flow. The first value for each name stays. */
   send(name: string, value: unknown, options?: Abortable): Promise<void>;
+  /** Appends a value to a flow's mailbox, also before the flow waits for it. */
+  sendMessage(mailbox: string, value: unknown, options?: MessageOptions): Promise<void>;
 }
 
 function limited(signal: AbortSignal | undefined): CallOptions {
@@ -72,11 +107,12 @@ function toDuration(name: string, ms: number | undefined, leastMs: number) {
 }
 
 export async function enqueue<Result>(
-  cluster: Cluster,
+  caller: Caller,
   taskType: string,
   data: unknown,
   options: EnqueueOptions,
 ): Promise<Task<Result>> {
+  caller.checkOptions("enqueue", options, ENQUEUE_OPTIONS);
   const { idempotencyKey, priority, maxRetries, fairKey, account, signal } = options;
   checkInteger("priority", priority ?? 0, -1000, 1000);
   checkInteger("maxRetries", maxRetries ?? 0, 0, 1000);
@@ -96,8 +132,35 @@ export async function enqueue<Result>(
     account,
     requestId: randomUUID(),
   };
-  const { task } = await cluster.call(rpc.enqueueTask, request, limited(signal));
-  return taskOf(cluster, task?.taskId ?? "");
+  const { task } = await caller.cluster.call(rpc.enqueueTask, request, limited(signal));
+  return taskOf(caller, task?.taskId ?? "");
+}
+
+function needsUpgrade(feature: string): GaiaError {
+  const message = `${feature} once every peer is upgraded`;
+  return new GaiaError(message, "FAILED_PRECONDITION", "FEATURE_LEVEL");
+}
+
+export async function find<Result>(
+  caller: Caller,
+  taskType: string,
+  idempotencyKey: string,
+  options: Abortable,
+): Promise<Task<Result> | undefined> {
+  caller.checkOptions("find", options, ["signal"]);
+  // An empty filter would match the tasks of others.
+  if (!taskType || !idempotencyKey) throw new TypeError("find needs a task type and a key");
+  const filter = { taskType, idempotencyKey, newestFirst: true };
+  const patience = limited(options.signal);
+  let pageToken = "";
+  do {
+    const page = await caller.cluster.call(rpc.listTasks, { ...filter, pageToken }, patience);
+    if (!page.optionsApplied) throw needsUpgrade("find works");
+    const task = page.tasks.find((each) => !each.parentTaskId);
+    if (task) return taskOf(caller, task.taskId);
+    pageToken = page.nextPageToken;
+  } while (pageToken);
+  return undefined;
 }
 
 /** Yields the messages of `WatchOutput`, up to the one that has the finished task. */
@@ -139,23 +202,40 @@ async function* readOutput(cluster: Cluster, id: string, signal: AbortSignal | u
   }
 }
 
-export function taskOf<Result>(cluster: Cluster, taskId: string): Task<Result> {
+export function taskOf<Result>(caller: Caller, taskId: string): Task<Result> {
+  const { cluster, checkOptions } = caller;
+  const signalOf = (call: string, options: Abortable | undefined) => {
+    checkOptions(call, options ?? {}, ["signal"]);
+    return options?.signal;
+  };
   return {
     id: taskId,
+    status: (options) => readStatus(cluster, taskId, limited(signalOf("status", options))),
     async result(options) {
-      const bytes = await waitForResult(cluster, taskId, options?.signal);
+      const bytes = await waitForResult(cluster, taskId, signalOf("result", options));
       return decode(bytes, `the result of task ${taskId}`, "resultBytes()") as Result;
     },
-    resultBytes: (options) => waitForResult(cluster, taskId, options?.signal),
-    output: (options) => readOutput(cluster, taskId, options?.signal),
+    resultBytes: (options) => waitForResult(cluster, taskId, signalOf("resultBytes", options)),
+    output: (options) => readOutput(cluster, taskId, signalOf("output", options)),
     async cancel(text = "", options = {}) {
       const reason = cleanText(text, MAX_ERROR_CHARACTERS);
       const request = { taskId, reason, requestId: randomUUID() };
-      await cluster.call(rpc.cancelTask, request, limited(options.signal));
+      await cluster.call(rpc.cancelTask, request, limited(signalOf("cancel", options)));
     },
     async send(name, value, options = {}) {
       const request = { taskId, signal: name, value: encode(value) };
-      await cluster.call(rpc.sendSignal, request, limited(options.signal));
+      await cluster.call(rpc.sendSignal, request, limited(signalOf("send", options)));
+    },
+    async sendMessage(mailbox, value, options = {}) {
+      checkOptions("sendMessage", options, ["messageId", "signal"]);
+      if (!mailbox) throw new TypeError("sendMessage needs the name of a mailbox");
+      const messageId = options.messageId || randomUUID();
+      const request = { taskId, mailbox, messageId, value: encode(value) };
+      await cluster.call(rpc.sendSignal, request, limited(options.signal)).catch((error) => {
+        // A peer of 0.9.0 ignores the mailbox, and so misses the name of a signal.
+        const isOldPeer = error?.code === "INVALID_ARGUMENT" && /^signal\b/.test(error.message);
+        throw isOldPeer ? needsUpgrade("mailboxes work") : error;
+      });
     },
   };
 }

@@ -1,6 +1,6 @@
 // Error texts in a form that every peer accepts. Peers up to 0.8.0 reject control characters.
 
-import { inspect, stripVTControlCharacters } from "node:util";
+import { inspect, stripVTControlCharacters, types } from "node:util";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Fail, Retry } from "./errors.js";
 
@@ -17,10 +17,15 @@ export function cleanText(text: string, most: number): string {
     .replace(/(?![\t\n])[\p{Cc}\p{Cs}]/gu, "?");
 }
 
+/** In Jest, the errors of Node's own modules are no instances of the global `Error`. */
+function isError(value: unknown): value is Error {
+  return value instanceof Error || types.isNativeError(value);
+}
+
 /** Returns the stacks of an error and its causes. Other properties may hold credentials. */
 function tracebackOf(error: unknown): string {
   const stacks = [];
-  for (let each = error; each instanceof Error && stacks.length < MAX_CAUSES; each = each.cause) {
+  for (let each = error; isError(each) && stacks.length < MAX_CAUSES; each = each.cause) {
     const short = cleanText(String(each.message), MAX_MESSAGE_IN_TRACEBACK);
     stacks.push(String(each.stack).replace(each.message, () => short));
   }
@@ -34,8 +39,7 @@ function withFirstError(error: Error, depth: number): string {
     return message;
   }
   const [first] = error.errors;
-  const detail =
-    first instanceof Error ? `${first.name}: ${messageOf(first, depth + 1)}` : textOf(first);
+  const detail = isError(first) ? `${first.name}: ${messageOf(first, depth + 1)}` : textOf(first);
   return message ? `${message}: ${detail}` : detail;
 }
 
@@ -47,7 +51,7 @@ function textOf(value: unknown): string {
 function messageOf(error: Error, start = 1): string {
   let text = withFirstError(error, start);
   let cause = error.cause;
-  for (let depth = start; cause instanceof Error && depth < MAX_CAUSES; depth += 1) {
+  for (let depth = start; isError(cause) && depth < MAX_CAUSES; depth += 1) {
     // A connection that fails at several addresses has a code, but no message.
     const code = cause.message ? undefined : (cause as NodeJS.ErrnoException).code;
     const detail = String(code ?? withFirstError(cause, depth + 1));
@@ -59,10 +63,10 @@ function messageOf(error: Error, start = 1): string {
 
 function describe(error: unknown): { type: string; text: string; traceback: string } {
   try {
-    if (!(error instanceof Error)) return { type: "Error", text: textOf(error), traceback: "" };
+    if (!isError(error)) return { type: "Error", text: textOf(error), traceback: "" };
     const isPlanned = error instanceof Fail || error instanceof Retry;
     // As in Python, `Fail` and `Retry` only say how to go on, and their cause gives the type.
-    const origin = isPlanned && error.cause instanceof Error ? error.cause : error;
+    const origin = isPlanned && isError(error.cause) ? error.cause : error;
     const type = String(origin.name === "Error" ? origin.constructor.name : origin.name);
     const message = messageOf(origin);
     const text = (isPlanned && error.message) || (message ? `${type}: ${message}` : type);

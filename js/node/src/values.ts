@@ -1,13 +1,13 @@
 // Converts values to the bytes of payloads, results and signals, and back.
 
-import { inspect } from "node:util";
+import { inspect, types } from "node:util";
 
 const PLAIN_KINDS = ["Object", "Array", "String", "Number", "Boolean", "Null", "Undefined"];
 
 /** Rejects what `JSON.stringify` would silently turn into `null`, `{}` or a list of bytes. */
 function rejectLosses(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const original = this[key];
-  const checked = original instanceof Uint8Array || value === null ? original : value;
+  const checked = types.isUint8Array(original) || value === null ? original : value;
   const kind = Object.prototype.toString.call(checked).slice("[object ".length, -1);
   const isNonFinite = typeof checked === "number" && !Number.isFinite(checked);
   if (PLAIN_KINDS.includes(kind) && !isNonFinite) return value;
@@ -24,7 +24,7 @@ function sortKeys(_key: string, value: unknown): unknown {
 
 /** Returns the value as JSON, or a `Uint8Array` unchanged. */
 export function encode(value: unknown): Uint8Array {
-  if (value instanceof Uint8Array) return value;
+  if (types.isUint8Array(value)) return value;
   return Buffer.from(JSON.stringify(value ?? null, rejectLosses));
 }
 

@@ -10,7 +10,11 @@ export function pause(ms: number, signal?: AbortSignal): Promise<void> {
 
 /** Calls the listener once the signal is aborted. Returns a function that removes the listener. */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
-  if (signal) setMaxListeners(0, signal); // many calls may share it, which is no leak
+  try {
+    if (signal) setMaxListeners(0, signal); // many calls may share it, which is no leak
+  } catch {
+    // The signals of jsdom have no such limit.
+  }
   if (signal?.aborted) listener();
   signal?.addEventListener("abort", listener);
   return () => signal?.removeEventListener("abort", listener);

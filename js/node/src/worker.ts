@@ -1,6 +1,7 @@
 // Claims tasks for the handlers, and stops cleanly.
 
 import { randomUUID } from "node:crypto";
+import { setImmediate, setTimeout } from "node:timers";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Attempt, type Handler, type Host } from "./attempt.js";
 import { Cluster } from "./cluster.js";
@@ -18,6 +19,8 @@ const CLEAN_UP_MS = 2000;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 const MAX_RESULTS_WITHOUT_ROOM = 100;
 const FATAL_CODES = ["INVALID_ARGUMENT", "PERMISSION_DENIED", "UNAUTHENTICATED", "UNIMPLEMENTED"];
+/** A terminal signals the whole process group, and npm passes its own signal on as well. */
+const REPEATED_SIGNAL_MS = 1000;
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"];
 
 export interface ServeOptions {
@@ -25,7 +28,7 @@ export interface ServeOptions {
   concurrency?: number;
   /**
    * Stops the worker. Without it, SIGTERM and SIGINT do: a second one ends the grace time, and a
-   * third one has its default effect.
+   * third one has its default effect. Signals within a second count as one.
    */
   signal?: AbortSignal;
   /** The time that running handlers get to finish after a stop. The default is 25,000. */
@@ -103,7 +106,7 @@ class Worker implements Host {
     while (!this.#stopping.signal.aborted) {
       const free = this.#freeSlots();
       if (free > 0) {
-        for (const task of await this.#claim(free)) this.#start(task);
+        this.#start(await this.#claim(free));
       } else {
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
@@ -134,29 +137,40 @@ class Worker implements Host {
     }
   }
 
-  #start(task: Task): void {
-    const attempt = new Attempt(this, task);
-    const ended = attempt.run(this.#handlers.get(task.taskType) as Handler).finally(() => {
-      this.running.delete(attempt);
-      this.#wake();
-    });
-    this.running.set(attempt, ended);
+  #start(tasks: Task[]): void {
+    const attempts = new Map(tasks.map((task) => [new Attempt(this, task), task.taskType]));
+    this.session.add([...attempts.keys()]);
+    for (const [attempt, taskType] of attempts) {
+      const ended = attempt.run(this.#handlers.get(taskType) as Handler).finally(() => {
+        this.running.delete(attempt);
+        this.#wake();
+      });
+      this.running.set(attempt, ended);
+    }
   }
 }
 
 /** Stops the worker at the first signal, and ends the grace time at the second. */
 async function runUntilProcessSignal(worker: Worker, graceMs: number): Promise<void> {
-  let isStopping = false;
-  const removeListeners = () => {
+  let signals = 0;
+  let isRepetition = false;
+  let hasEnded = false;
+  // Without a listener, a repetition would end the process.
+  const removeIdleListeners = () => {
+    if (isRepetition || !(hasEnded || signals > 1)) return;
     for (const name of STOP_SIGNALS) process.off(name, onSignal);
   };
+  const endRepetitions = () => {
+    isRepetition = false;
+    removeIdleListeners();
+  };
   const onSignal = () => {
-    if (isStopping) {
-      removeListeners();
-      worker.endGrace();
-      return;
-    }
-    isStopping = true;
+    if (isRepetition) return;
+    isRepetition = true;
+    // The loop reads waiting signals between the timers and the immediates.
+    setTimeout(() => setImmediate(endRepetitions), REPEATED_SIGNAL_MS).unref();
+    signals += 1;
+    if (signals > 1) return worker.endGrace();
     worker.stop();
     const { size } = worker.running;
     if (size === 0) return;
@@ -164,14 +178,19 @@ async function runUntilProcessSignal(worker: Worker, graceMs: number): Promise<v
     worker.log(`stopping: waiting ${wait}; a second signal ends the wait`);
   };
   for (const name of STOP_SIGNALS) process.on(name, onSignal);
-  await worker.run(graceMs).finally(removeListeners);
+  await worker.run(graceMs).finally(() => {
+    hasEnded = true;
+    removeIdleListeners();
+  });
 }
 
 export async function serve(
   settings: Settings,
   handlers: Record<string, Handler>,
-  { concurrency = 1, signal, graceMs = 25_000 }: ServeOptions,
+  options: ServeOptions,
 ): Promise<void> {
+  settings.checkOptions("serve", options, ["concurrency", "signal", "graceMs"]);
+  const { concurrency = 1, signal, graceMs = 25_000 } = options;
   const entries = Object.entries(handlers);
   // A claim without types would take the tasks of all other workers.
   if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {

@@ -1,13 +1,14 @@
 // tests/e2e/test_node_package.py runs these tests in a folder that has installed the package.
 
+import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import http2 from "node:http2";
-import type { AddressInfo, Server } from "node:net";
+import net, { type AddressInfo, type Server } from "node:net";
 import type { TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createClient } from "@connectrpc/connect";
-import { createGrpcTransport } from "@connectrpc/connect-node";
+import { type ConnectRouter, createClient, type HandlerContext } from "@connectrpc/connect";
+import { connectNodeAdapter, createGrpcTransport } from "@connectrpc/connect-node";
 import { connect, type Job, type ServeOptions } from "gaia-node";
 import { SessionService } from "./gen/gaia/session/v1/session_pb.js";
 import { TaskService } from "./gen/gaia/task/v1/task_pb.js";
@@ -83,4 +84,47 @@ export async function listen(test: TestContext, server: Server): Promise<string>
   await once(server.listen(0, "127.0.0.1"), "listening");
   test.after(() => server.unref());
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Starts a peer that has only these routes. */
+export function startFake(test: TestContext, routes: (router: ConnectRouter) => unknown) {
+  return listen(test, http2.createServer(connectNodeAdapter({ routes })));
+}
+
+/** Starts a TCP relay. While it is frozen, it still accepts connections, as a frozen peer does. */
+export async function startRelay(test: TestContext, target: string, uploadBytesPerMs = Infinity) {
+  const relay = { address: "", isFrozen: false, bytes: 0 };
+  const server = net.createServer((down) => {
+    const up = net.connect(Number(target.split(":")[1]), "127.0.0.1").unref();
+    const forward = async (from: net.Socket, to: net.Socket, bytesPerMs: number) => {
+      for await (const chunk of from) {
+        if (bytesPerMs < Infinity) await sleep(chunk.length / bytesPerMs);
+        relay.bytes += chunk.length;
+        if (!relay.isFrozen) to.write(chunk);
+      }
+    };
+    for (const ended of [forward(down, up, uploadBytesPerMs), forward(up, down, Infinity)]) {
+      void ended.catch(() => {}).then(() => [up.destroy(), down.destroy()]);
+    }
+  });
+  relay.address = await listen(test, server);
+  return relay;
+}
+
+/** Leaves a call without a response until its client gives it up. */
+export async function ignore({ signal }: HandlerContext): Promise<never> {
+  await once(signal, "abort");
+  throw signal.reason;
+}
+
+/** Runs an ES module that has `connect` in a process of its own, until the test ends. */
+export function startProgram(test: TestContext, code: string) {
+  const source = `import { connect } from "gaia-node";\n${code}`;
+  const child = spawn(process.execPath, ["--input-type=module", "-e", source]);
+  const program = { child, output: "", exited: once(child, "close") };
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on("data", (text) => (program.output += text));
+  }
+  test.after(() => child.kill("SIGKILL"));
+  return program;
 }

@@ -1,0 +1,242 @@
+import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import http2 from "node:http2";
+import { describe, it, type TestContext } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Code, ConnectError, type ConnectRouter, type HandlerContext } from "@connectrpc/connect";
+import { connectNodeAdapter } from "@connectrpc/connect-node";
+import { connect } from "gaia-node";
+import { ClusterService } from "./gen/gaia/cluster/v1/cluster_pb.js";
+import { TaskService, TaskState, type WatchOutputRequest } from "./gen/gaia/task/v1/task_pb.js";
+import { ignore, listen, startFake, startRelay, until } from "./support.js";
+
+const ESSAY = "x".repeat(20_000);
+const FINISHED = { last: true, task: { state: TaskState.COMPLETED } };
+/** Far more than a failover takes on a busy machine, and far less than the faults would last. */
+const soon = () => ({ signal: AbortSignal.timeout(45_000) });
+const enqueued = (taskId: string) => ({ task: { taskId } });
+
+/** Returns a client of two addresses of a fake peer, and a function that freezes the used one. */
+async function connectTwice(test: TestContext, routes: (router: ConnectRouter) => unknown) {
+  const peer = await startFake(test, routes);
+  const relays = [await startRelay(test, peer), await startRelay(test, peer)];
+  const client = connect({ cluster: relays.map((each) => each.address) });
+  const freeze = () => {
+    const [used] = [...relays].sort((a, b) => b.bytes - a.bytes);
+    if (used) used.isFrozen = true;
+  };
+  return { client, freeze };
+}
+
+describe("a client", { concurrency: true }, () => {
+  it("leaves a frozen peer while it keeps uploading", async (test) => {
+    const { client, freeze } = await connectTwice(test, (router) =>
+      router.service(TaskService, { enqueueTask: () => enqueued("t-1") }),
+    );
+    await client.enqueue("grade", ESSAY);
+    freeze();
+    const calls = [client.enqueue("grade", ESSAY, soon())];
+    const timer = setInterval(() => calls.push(client.enqueue("grade", ESSAY, soon())), 100);
+    await calls[0]?.finally(() => clearInterval(timer));
+    assert.deepEqual(new Set((await Promise.all(calls)).map((task) => task.id)), new Set(["t-1"]));
+  });
+
+  it("leaves a frozen peer with a stream that expects no message for a minute", async (test) => {
+    const intervals: number[] = [];
+    const watchOutput = async function* (
+      { intervalMs }: WatchOutputRequest,
+      context: HandlerContext,
+    ) {
+      if (intervals.push(intervalMs) > 1) yield FINISHED;
+      await ignore(context);
+    };
+    const { client, freeze } = await connectTwice(test, (router) =>
+      router.service(TaskService, { watchOutput }),
+    );
+    const others = new AbortController();
+    for (let count = 0; count < 1200; count += 1)
+      client
+        .task("t-1")
+        .result(others)
+        .catch(() => {});
+    const result = client.task("t-2").result(soon());
+    others.abort();
+    await until(() => intervals.length);
+    freeze();
+    assert.deepEqual([await result, intervals[0]], [null, 60_000]);
+  });
+
+  it("leaves a peer that responds to pings, but not to a call", async (test) => {
+    const sessions: unknown[] = [];
+    const routes = (router: ConnectRouter) =>
+      router.service(TaskService, {
+        enqueueTask: (_, context) => (sessions.length > 1 ? enqueued("t-1") : ignore(context)),
+      });
+    const server = http2.createServer(connectNodeAdapter({ routes }));
+    const cluster = await listen(
+      test,
+      server.on("session", (each) => sessions.push(each)),
+    );
+    assert.equal((await connect({ cluster }).enqueue("grade", 1, soon())).id, "t-1");
+  });
+
+  it("repeats a call that a proxy has given to a frozen peer, while others succeed", async (test) => {
+    let tries = 0;
+    const cluster = await startFake(test, (router) =>
+      router.service(TaskService, {
+        enqueueTask: ({ taskType }, context) =>
+          taskType === "unlucky" && ++tries === 1 ? ignore(context) : enqueued(ESSAY),
+      }),
+    );
+    const client = connect({ cluster });
+    const timer = setInterval(() => client.enqueue("grade"), 250);
+    await client.enqueue("unlucky", 1, soon()).finally(() => clearInterval(timer));
+    assert.ok(tries > 1);
+  });
+
+  it("finishes an upload that takes longer than a ping may", async (test) => {
+    const peer = await startFake(test, (router) =>
+      router.service(TaskService, { enqueueTask: ({ payload }) => enqueued(`${payload.length}`) }),
+    );
+    const { address } = await startRelay(test, peer, 125);
+    const task = await connect({ cluster: address }).enqueue("grade", Buffer.alloc(6e5), soon());
+    assert.equal(task.id, "600000");
+  });
+
+  it("waits as long as a busy peer says, and tries again", async (test) => {
+    const times: number[] = [];
+    const trailers = { "gaia-reason": "OVERLOADED", "gaia-retry-after-ms": "300" };
+    const enqueueTask = () => {
+      if (times.push(performance.now()) > 1) return enqueued("t-1");
+      throw new ConnectError("busy", Code.ResourceExhausted, trailers);
+    };
+    const cluster = await startFake(test, (router) => router.service(TaskService, { enqueueTask }));
+    assert.equal((await connect({ cluster }).enqueue("grade")).id, "t-1");
+    assert.ok(Number(times[1]) - Number(times[0]) > 290);
+  });
+
+  it("continues an output at the byte where its stream broke", async (test) => {
+    const output = Buffer.from("Zoë counts 💥 words");
+    const watchOutput = async function* ({ offset, claimToken }: WatchOutputRequest) {
+      const start = claimToken === 7n ? Number(offset) : 0;
+      const piece = (from: number) => ({
+        claimToken: 7n,
+        offset: BigInt(from),
+        data: output.subarray(from, from + 7),
+      });
+      yield* [piece(start), piece(start + 7)];
+      if (start + 14 >= output.length) yield FINISHED;
+    };
+    const cluster = await startFake(test, (router) => router.service(TaskService, { watchOutput }));
+    let text = "";
+    for await (const piece of connect({ cluster }).task("t-1").output(soon())) {
+      text += piece.text;
+      assert.ok(output.toString().startsWith(text), text);
+    }
+    assert.equal(text, output.toString());
+  });
+});
+
+describe("a client with one address", { concurrency: true }, () => {
+  /** The given peer advertises another one, and then fails its next two calls. */
+  async function whoTakesOver(test: TestContext, ids: string[], discoverPeers = true) {
+    const [before, after, ofOther] = ids;
+    let failures: number | undefined;
+    const other = await startFake(test, (router) =>
+      router
+        .service(ClusterService, { getStatus: () => ({ clusterId: ofOther }) })
+        .service(TaskService, { enqueueTask: () => enqueued("other") }),
+    );
+    let statuses = 0;
+    const getStatus = () => {
+      statuses += 1;
+      const clusterId = failures === undefined ? before : after;
+      return { clusterId, writable: true, peers: [{ clientAddress: other }] };
+    };
+    const enqueueTask = () => {
+      if (failures) throw new ConnectError(`${failures--} more`, Code.Unavailable);
+      return enqueued("given");
+    };
+    const cluster = await startFake(test, (router) =>
+      router.service(ClusterService, { getStatus }).service(TaskService, { enqueueTask }),
+    );
+    const client = connect({ cluster, discoverPeers, log() {} });
+    do await client.enqueue("grade");
+    while (discoverPeers && statuses === 0);
+    await client.enqueue("grade");
+    failures = ofOther === after && discoverPeers ? Infinity : 2;
+    return (await client.enqueue("grade", 1, soon())).id;
+  }
+
+  it("moves to a peer that was advertised", async (test) => {
+    assert.equal(await whoTakesOver(test, ["a", "a", "a"]), "other");
+  });
+
+  it("follows its address to a restored cluster", async (test) => {
+    assert.equal(await whoTakesOver(test, ["a", "b", "b"]), "other");
+  });
+
+  it("calls no peer of another cluster", async (test) => {
+    assert.equal(await whoTakesOver(test, ["a", "a", "b"]), "given");
+  });
+
+  it("can be kept at that address", async (test) => {
+    assert.equal(await whoTakesOver(test, ["a", "a", "a"], false), "given");
+  });
+});
+
+describe("a client with credentials", { concurrency: true }, () => {
+  /** Its certificate is for `localhost`, and NODE_EXTRA_CA_CERTS makes the system trust it. */
+  async function startSecure(test: TestContext, file: string, onToken: (token: string) => void) {
+    const enqueueTask = (_: unknown, { requestHeader }: HandlerContext) => {
+      const token = `${requestHeader.get("authorization")}`.replace("Bearer ", "");
+      onToken(token);
+      if (token !== "revoked") return enqueued(token);
+      const trailers = { "gaia-reason": "CREDENTIAL_REVOKED" };
+      throw new ConnectError("revoked", Code.Unauthenticated, trailers);
+    };
+    const routes = (router: ConnectRouter) => router.service(TaskService, { enqueueTask });
+    const pair = { cert: readFileSync("public.pem"), key: readFileSync("public.key") };
+    const server = http2.createSecureServer(pair, connectNodeAdapter({ routes }));
+    const addresses = [(await listen(test, server)).replace("127.0.0.1", "localhost")];
+    return (token: string, ca?: string) =>
+      writeFileSync(file, `\uFEFF${JSON.stringify({ addresses, ca, token })}`);
+  }
+  const connectWith = (credentials: string, log?: (message: string) => void) => {
+    const { addresses } = JSON.parse(readFileSync(credentials, "utf8").slice(1));
+    return connect({ cluster: addresses, credentials, log });
+  };
+
+  it("needs no ca, and takes a new token, but no half-written file", async (test) => {
+    const write = await startSecure(test, "renewed.json", () => {});
+    write("first");
+    const client = connectWith("renewed.json");
+    writeFileSync("renewed.json", '{"token": "sec');
+    await sleep(1100);
+    assert.equal((await client.enqueue("grade")).id, "first");
+    write("second");
+    await until(async () => (await client.enqueue("grade")).id === "second");
+  });
+
+  it("waits for the file after its token is revoked", async (test) => {
+    const write = await startSecure(test, "late.json", () => setTimeout(() => write("new"), 200));
+    write("revoked");
+    assert.equal((await connectWith("late.json").enqueue("grade")).id, "new");
+  });
+
+  it("fails if no new token comes", async (test) => {
+    (await startSecure(test, "revoked.json", () => {}))("revoked");
+    const call = connectWith("revoked.json").enqueue("grade");
+    await assert.rejects(call, { code: "UNAUTHENTICATED", reason: "CREDENTIAL_REVOKED" });
+  });
+
+  it("checks the name in a certificate, and takes a new ca", async (test) => {
+    const tokens: string[] = [];
+    const write = await startSecure(test, "ca.json", (token) => tokens.push(token));
+    write("first", readFileSync("public.pem", "utf8"));
+    // The first warning may be about a busy machine, but the name would fail each later try too.
+    const client = connectWith("ca.json", () => write("second"));
+    await client.enqueue("grade", 1, soon());
+    assert.deepEqual(new Set(tokens), new Set(["second"]));
+  });
+});
