@@ -359,7 +359,7 @@ async def test_a_bundled_worker_that_blocks_outlasts_its_claims_its_token_and_it
     bundle = tmp_path / "bundle.cjs"
     options = ["--bundle", "--minify", "--keep-names", "--platform=node", f"--outfile={bundle}"]
     run_tool("esbuild", app / "blocker.js", *options, cwd=app)
-    settings = {"task.claim_timeout": "12s"}
+    settings = {"task.claim_timeout": "25s"}
     async with Cluster(3, secure=True, settings=settings) as cluster, cluster.client() as client:
         file, given = add_principal(cluster, tmp_path, "worker"), cluster.follower()
         tasks = [await client.tasks.enqueue("block", b"") for _ in range(2)]

@@ -4,10 +4,12 @@ import { clearInterval, setInterval } from "node:timers";
 import type { AddressBook } from "./addresses.js";
 import type { Connection } from "./connection.js";
 import type { Upload } from "./uploads.js";
-import { orAbort, pause } from "./waiting.js";
+import { atMost, orAbort, pause } from "./waiting.js";
 
 /** The head start of each peer over the next one. */
 const STAGGER_MS = 100;
+/** That of discovered peers over the one that has failed, since their check takes time. */
+const CHECK_MS = 1000;
 const CONNECT_MS = 2000;
 const MAX_CONNECT_MS = 10_000;
 
@@ -18,6 +20,7 @@ export class Peers {
   #current: Connection | undefined;
   #opening: Promise<void> | undefined;
   #connectMs = CONNECT_MS;
+  #failedAddress = "";
 
   constructor(book: AddressBook) {
     const first = Math.floor(Math.random() * book.given.length);
@@ -49,6 +52,7 @@ export class Peers {
     this.#updateAddresses();
     this.#current = undefined;
     const others = this.#addresses.filter((address) => address !== connection.address);
+    this.#failedAddress = connection.address;
     this.#addresses = [...others, connection.address];
   }
 
@@ -62,11 +66,16 @@ export class Peers {
     this.#updateAddresses();
     this.#current?.retire();
     const ended = new AbortController();
+    const checkMs = this.#book.discovered.length > 0 ? CHECK_MS : 0;
     // Counting ticks leaves out the time in which this process was too busy to see a response.
-    let ticksLeft = this.#connectMs / STAGGER_MS + this.#addresses.length;
+    let ticksLeft = (this.#connectMs + checkMs) / STAGGER_MS + this.#addresses.length;
     const timer = setInterval(() => --ticksLeft <= 0 && ended.abort(), STAGGER_MS);
-    const tries = this.#addresses.map(async (address, place) => {
+    const tries: Promise<Connection>[] = [];
+    const connect = async (address: string, place: number) => {
       if (place > 0) await pause(place * STAGGER_MS, ended.signal);
+      if (address === this.#failedAddress && checkMs > 0) {
+        await atMost(checkMs, Promise.allSettled(tries.slice(0, place)), ended.signal);
+      }
       ended.signal.throwIfAborted();
       const connection = await this.#book.connect(address, ended.signal);
       if (connection.acceptsCalls && !ended.signal.aborted) {
@@ -75,7 +84,8 @@ export class Peers {
       }
       connection.retire();
       throw new Error(`${address}: the peer accepts no calls`);
-    });
+    };
+    for (const [place, address] of this.#addresses.entries()) tries.push(connect(address, place));
     try {
       this.#current = await Promise.any(tries);
       this.#connectMs = CONNECT_MS;

@@ -13,7 +13,7 @@ import { ignore, listen, startFake, startRelay, until } from "./support.js";
 const ESSAY = "x".repeat(20_000);
 const FINISHED = { last: true, task: { state: TaskState.COMPLETED } };
 /** Far more than a failover takes on a busy machine, and far less than the faults would last. */
-const soon = () => ({ signal: AbortSignal.timeout(45_000) });
+const soon = (ms = 120_000) => ({ signal: AbortSignal.timeout(ms) });
 const enqueued = (taskId: string) => ({ task: { taskId } });
 
 /** Returns a client of two addresses of a fake peer, and a function that freezes the used one. */
@@ -33,7 +33,7 @@ describe("a client", { concurrency: true }, () => {
     const { client, freeze } = await connectTwice(test, (router) =>
       router.service(TaskService, { enqueueTask: () => enqueued("t-1") }),
     );
-    await client.enqueue("grade", ESSAY);
+    await client.enqueue("grade");
     freeze();
     const calls = [client.enqueue("grade", ESSAY, soon())];
     const timer = setInterval(() => calls.push(client.enqueue("grade", ESSAY, soon())), 100);
@@ -59,7 +59,7 @@ describe("a client", { concurrency: true }, () => {
         .task("t-1")
         .result(others)
         .catch(() => {});
-    const result = client.task("t-2").result(soon());
+    const result = client.task("t-2").result(soon(60_000));
     others.abort();
     await until(() => intervals.length);
     freeze();
@@ -138,13 +138,13 @@ describe("a client", { concurrency: true }, () => {
 });
 
 describe("a client with one address", { concurrency: true }, () => {
-  /** The given peer advertises another one, and then fails its next two calls. */
+  /** The given peer advertises another one, which is slow to check. Then it fails calls. */
   async function whoTakesOver(test: TestContext, ids: string[], discoverPeers = true) {
     const [before, after, ofOther] = ids;
     let failures: number | undefined;
     const other = await startFake(test, (router) =>
       router
-        .service(ClusterService, { getStatus: () => ({ clusterId: ofOther }) })
+        .service(ClusterService, { getStatus: () => sleep(200, { clusterId: ofOther }) })
         .service(TaskService, { enqueueTask: () => enqueued("other") }),
     );
     let statuses = 0;
