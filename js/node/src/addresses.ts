@@ -4,7 +4,7 @@ import { clearTimeout, setTimeout } from "node:timers";
 import { Connection } from "./connection.js";
 import { authorization, type CredentialsFile } from "./credentials.js";
 import { ClusterService, type GetStatusResponse } from "./gen/gaia/cluster/v1/cluster_pb.js";
-import { onAbort } from "./waiting.js";
+import { NO_UPLOAD } from "./uploads.js";
 
 const STATUS_MS = 10_000;
 /** A failover waits so long for the given addresses, which may be those that have failed. */
@@ -64,13 +64,19 @@ export class AddressBook {
     );
   }
 
+  /** After a failure, the members or the cluster's id may have changed. */
+  refreshSoon(): void {
+    if (this.#refreshMs === Infinity) return;
+    this.#refreshMs = Math.min(this.#refreshMs, performance.now() + EARLY_REFRESH_MS);
+  }
+
   async #ask(connection: Connection, signal: AbortSignal): Promise<GetStatusResponse> {
     const headers = authorization(this.#credentials?.content.token);
     const method = ClusterService.method.getStatus;
-    const call = new AbortController();
-    const remove = onAbort(signal, () => call.abort());
-    const response = connection.transport().unary(method, call.signal, 0, headers, {});
-    return (await response.finally(remove)).message;
+    // A partitioned peer rejects calls at once. The connection must outlast them.
+    const release = await connection.use(NO_UPLOAD, signal);
+    const response = connection.transport().unary(method, signal, 0, headers, {});
+    return (await response.finally(() => release?.(false))).message;
   }
 
   #askGiven(): Promise<unknown> {

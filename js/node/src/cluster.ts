@@ -15,6 +15,7 @@ import { authorization } from "./credentials.js";
 import { GaiaError } from "./errors.js";
 import { Peers } from "./peers.js";
 import type { Settings } from "./settings.js";
+import { NO_UPLOAD } from "./uploads.js";
 import { onAbort, pause } from "./waiting.js";
 import type { Watched } from "./watchdog.js";
 
@@ -37,7 +38,6 @@ const NO_RESPONSE = [
   Code.Internal,
   Code.Unknown,
 ];
-const NO_UPLOAD = { bytes: 0, wasSilent: false };
 const FINAL_IN_GRPC = /Method not found!|larger than|metadata (size|has)/;
 const UNKNOWN_METHOD = /no such method|Method not found!/;
 

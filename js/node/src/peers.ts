@@ -49,6 +49,7 @@ export class Peers {
   leave(connection: Connection, cause: string): void {
     if (connection !== this.#current) return;
     connection.retire(new Error(cause));
+    this.#book.refreshSoon();
     this.#updateAddresses();
     this.#current = undefined;
     const others = this.#addresses.filter((address) => address !== connection.address);

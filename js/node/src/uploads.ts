@@ -17,6 +17,8 @@ export interface Upload {
   wasSilent: boolean;
 }
 
+export const NO_UPLOAD: Upload = { bytes: 0, wasSilent: false };
+
 /** Frees the room of an upload. */
 export type Leave = (isDelivered: boolean) => void;
 

@@ -103,6 +103,21 @@ describe("a client", { concurrency: true }, () => {
     assert.equal(task.id, "600000");
   });
 
+  it("lets uploads take turns until it knows the line's speed", async (test) => {
+    let open = 0;
+    const counts: number[] = [];
+    const enqueueTask = async () => {
+      counts.push(++open);
+      await sleep(300);
+      open -= 1;
+      return enqueued("t-1");
+    };
+    const cluster = await startFake(test, (router) => router.service(TaskService, { enqueueTask }));
+    const client = connect({ cluster });
+    await Promise.all([1, 2, 3].map(() => client.enqueue("grade", Buffer.alloc(90_000))));
+    assert.ok(counts.indexOf(1, 1) > 0, `${counts} at once`);
+  });
+
   it("waits as long as a busy peer says, and tries again", async (test) => {
     const times: number[] = [];
     const trailers = { "gaia-reason": "OVERLOADED", "gaia-retry-after-ms": "300" };
@@ -170,6 +185,21 @@ describe("a client with one address", { concurrency: true }, () => {
 
   it("moves to a peer that was advertised", async (test) => {
     assert.equal(await whoTakesOver(test, ["a", "a", "a"]), "other");
+  });
+
+  it("learns the others from a peer that rejects each call", async (test) => {
+    const other = await startFake(test, (router) =>
+      router
+        .service(ClusterService, { getStatus: () => ({ clusterId: "a" }) })
+        .service(TaskService, { enqueueTask: () => enqueued("other") }),
+    );
+    const getStatus = () => sleep(200, { clusterId: "a", peers: [{ clientAddress: other }] });
+    const enqueueTask = () => Promise.reject(new ConnectError("cut off", Code.Unavailable));
+    const cluster = await startFake(test, (router) =>
+      router.service(ClusterService, { getStatus }).service(TaskService, { enqueueTask }),
+    );
+    const client = connect({ cluster, discoverPeers: true, log() {} });
+    assert.equal((await client.enqueue("grade")).id, "other");
   });
 
   it("follows its address to a restored cluster", async (test) => {
