@@ -32,11 +32,12 @@ ABOUT_CONNECTIONS = (
 ONCE = (
     "e2e/test_detection.py", "e2e/test_determinism.py", "e2e/test_real_time.py",
     "e2e/test_school_days.py", "e2e/test_student_data.py", "services/test_true_times.py",
-    "test_the_example_in_java", "e2e/test_conformance.py", "e2e/test_example_names.py",
+    "test_the_example_in_java", "e2e/test_conformance.py", "e2e/test_sdk_conformance.py",
+    "e2e/test_example_names.py",
     "test_a_copy_of_the_protos_compiles_alone", "test_the_examples_do_not_repeat_a_stored_refusal",
 )  # fmt: skip
 """These are costly, and about what the state or the manual says. Others make the same calls.
-The test of conformance chooses its own transports."""
+The tests of conformance choose their own transports."""
 TRANSPORT_SPECIFIC = (
     "services/streams/test_stream.py", "services/test_binding.py",
     "services/test_flat_path.py", "services/test_freed_requests.py",
