@@ -1,5 +1,4 @@
 import { fromJson, toJson } from "@bufbuild/protobuf";
-import type { Cluster } from "./cluster.js";
 import {
   type AlertEventJson,
   AlertEventSchema,
@@ -8,6 +7,7 @@ import {
   type AlertJson,
   AlertService,
 } from "./gen/gaia/alert/v1/alert_pb.js";
+import type { Caller } from "./tasks.js";
 
 export interface AlertOptions extends AlertFilterJson {
   /** The `cursor` of the last event that was handled. By default the events start now. */
@@ -29,12 +29,22 @@ function parseCursor(cursor: string): { sequence: bigint; clusterId: string } {
   throw new TypeError(`after must be the cursor of an event, but is ${JSON.stringify(cursor)}`);
 }
 
+/** Leaves out unknown options, with a warning. A field may also have its name in the contracts. */
+function toFilter(selection: AlertFilterJson, checkOptions: Caller["checkOptions"]) {
+  const { fields } = AlertFilterSchema;
+  const isField = (key: string) => fields.some((each) => [each.jsonName, each.name].includes(key));
+  const entries = Object.entries(selection);
+  const unknown = Object.fromEntries(entries.filter(([key]) => !isField(key)));
+  checkOptions("alerts", unknown, [...fields.map((each) => each.jsonName), "after", "signal"]);
+  return fromJson(AlertFilterSchema, Object.fromEntries(entries.filter(([key]) => isField(key))));
+}
+
 export async function* followAlerts(
-  cluster: Cluster,
+  { cluster, checkOptions }: Caller,
   { after, signal, ...selection }: AlertOptions,
 ): AsyncIterableIterator<AlertEvent> {
   // The round trip drops the options that are undefined.
-  const filter = fromJson(AlertFilterSchema, JSON.parse(JSON.stringify(selection)));
+  const filter = toFilter(JSON.parse(JSON.stringify(selection)), checkOptions);
   let position = after ? parseCursor(after) : undefined;
   const makeRequest = (progressIntervalMs: number) => ({
     filter,

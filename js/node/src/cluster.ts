@@ -49,6 +49,9 @@ export interface CallOptions {
   givesUp?: (failures: number) => boolean;
 }
 
+/** The failure of a try that got no response, and of the uploads that waited behind it. */
+class Silence extends Error {}
+
 /** The failures of one call, or of a stream since its last message. */
 class Failures {
   readonly startMs = performance.now();
@@ -99,7 +102,7 @@ export class Cluster {
       let used: Connection | undefined;
       let failure: unknown;
       try {
-        const upload = { bytes, wasSilent: failures.silenceMs > SILENCE_MS };
+        const upload = { bytes, timeFactor: failures.silenceMs / SILENCE_MS };
         const { connection, release } = await this.#peers.acquire(upload, options.signal);
         used = connection;
         const watched = newTry(method, call);
@@ -109,7 +112,7 @@ export class Cluster {
         const transport = used.transport(watched);
         return (await transport.unary(method, call.signal, MAX_CALL_MS, headers, request)).message;
       } catch (error) {
-        failure = call.signal.aborted ? call.signal : error;
+        failure = call.signal.aborted ? new Silence("no response") : error;
       } finally {
         for (const cleanUp of cleanUps) cleanUp();
       }
@@ -158,7 +161,7 @@ export class Cluster {
           unwatch = used.watchdog.watch(watched, failures.silenceMs + extraMs);
         }
       } catch (error) {
-        failure = call.signal.aborted ? call.signal : error;
+        failure = call.signal.aborted ? new Silence("no response") : error;
       } finally {
         this.#streams -= 1;
         for (const cleanUp of [unwatch, ...cleanUps]) cleanUp();
@@ -173,7 +176,7 @@ export class Cluster {
     return { "gaia-require-leader": "true", ...authorization(failures.token) };
   }
 
-  /** Throws a rejection. After any other failure, prepares the next try. A signal means silence. */
+  /** Throws a rejection. After any other failure, prepares the next try. */
   async #recover(
     failure: unknown,
     used: Connection | undefined,
@@ -181,8 +184,8 @@ export class Cluster {
     { signal, givesUp }: CallOptions,
   ): Promise<void> {
     signal?.throwIfAborted();
-    const isSilent = failure instanceof AbortSignal;
-    const error = ConnectError.from(isSilent ? "no response" : failure, Code.Unavailable);
+    const isSilent = failure instanceof Silence;
+    const error = ConnectError.from(failure, Code.Unavailable);
     const retryAfterMs = Number(error.metadata.get("gaia-retry-after-ms") ?? Number.NaN);
     const isBusy = error.code === Code.ResourceExhausted && retryAfterMs >= 0;
     // A proxy's status, such as the 404 of a missing route, is never a rejection.
@@ -196,7 +199,7 @@ export class Cluster {
     failures.count += 1;
     if (isSilent) failures.silenceMs = Math.min(2 * failures.silenceMs, MAX_SILENCE_MS);
     const cause = used ? `${used.address}: ${error.rawMessage}` : error.rawMessage;
-    if (used && !isBusy) this.#peers.leave(used, cause);
+    if (used && !isBusy) this.#peers.leave(used, new (isSilent ? Silence : Error)(cause));
     if (givesUp?.(failures.count)) {
       if (isBusy) throw toGaiaError(error);
       const message = `no peer completed the call: ${cause}`;

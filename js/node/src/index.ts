@@ -29,7 +29,10 @@ export interface Gaia {
   ): Promise<Task<Result>>;
   /** Returns the handle of an existing task, without a call. */
   task<Result = unknown>(id: string): Task<Result>;
-  /** Returns the newest task of this type and idempotency key that the program may read. */
+  /**
+   * Returns the task that `enqueue` would return for this type and key. Otherwise returns the newest
+   * one of another principal that the program may read, but never that of another school.
+   */
   find<Result = unknown>(
     type: string,
     idempotencyKey: string,
@@ -52,6 +55,6 @@ export function connect(options: ConnectOptions = {}): Gaia {
     enqueue: (type, data, options = {}) => enqueue(caller, type, data, options),
     task: (id) => taskOf(caller, id),
     find: (type, key, options = {}) => find(caller, type, key, options),
-    alerts: (options = {}) => followAlerts(cluster, options),
+    alerts: (options = {}) => followAlerts(caller, options),
   };
 }

@@ -46,9 +46,9 @@ export class Peers {
   }
 
   /** Gives later calls a new connection, which behind a load balancer may reach another peer. */
-  leave(connection: Connection, cause: string): void {
+  leave(connection: Connection, failure: Error): void {
     if (connection !== this.#current) return;
-    connection.retire(new Error(cause));
+    connection.retire(failure);
     this.#book.refreshSoon();
     this.#updateAddresses();
     this.#current = undefined;
@@ -89,6 +89,9 @@ export class Peers {
     for (const [place, address] of this.#addresses.entries()) tries.push(connect(address, place));
     try {
       this.#current = await Promise.any(tries);
+      const { address } = this.#current;
+      this.#addresses = [address, ...this.#addresses.filter((other) => other !== address)];
+      this.#failedAddress = "";
       this.#connectMs = CONNECT_MS;
     } catch (error) {
       if (ended.signal.aborted) this.#connectMs = Math.min(this.#connectMs + 500, MAX_CONNECT_MS);

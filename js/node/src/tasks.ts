@@ -150,17 +150,11 @@ export async function find<Result>(
   caller.checkOptions("find", options, ["signal"]);
   // An empty filter would match the tasks of others.
   if (!taskType || !idempotencyKey) throw new TypeError("find needs a task type and a key");
-  const filter = { taskType, idempotencyKey, newestFirst: true };
-  const patience = limited(options.signal);
-  let pageToken = "";
-  do {
-    const page = await caller.cluster.call(rpc.listTasks, { ...filter, pageToken }, patience);
-    if (!page.optionsApplied) throw needsUpgrade("find works");
-    const task = page.tasks.find((each) => !each.parentTaskId);
-    if (task) return taskOf(caller, task.taskId);
-    pageToken = page.nextPageToken;
-  } while (pageToken);
-  return undefined;
+  const request = { taskType, idempotencyKey, bestMatch: true };
+  const page = await caller.cluster.call(rpc.listTasks, request, limited(options.signal));
+  if (!page.bestMatchApplied) throw needsUpgrade("find works");
+  const [task] = page.tasks;
+  return task && taskOf(caller, task.taskId);
 }
 
 /** Yields the messages of `WatchOutput`, up to the one that has the finished task. */

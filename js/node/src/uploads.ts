@@ -8,16 +8,18 @@ const SMALL_BYTES = 4096;
 const WINDOW_MS = 1000;
 /** 800 kbit/s, which is assumed until the line has proved faster. */
 const SLOW_MS_PER_BYTE = 0.01;
+/** With this, the time of a repeated upload also grows if it is small. */
+const BASE_MS = 3000;
 /** At this speed the window holds 4 MiB. The leader would refuse a longer backlog. */
 const FAST_MS_PER_BYTE = WINDOW_MS / (4 << 20);
 
 export interface Upload {
   bytes: number;
-  /** Whether an earlier try got no response. The line may have become slower. */
-  wasSilent: boolean;
+  /** Doubles with each try that gets no response, since the line may be slower than assumed. */
+  timeFactor: number;
 }
 
-export const NO_UPLOAD: Upload = { bytes: 0, wasSilent: false };
+export const NO_UPLOAD: Upload = { bytes: 0, timeFactor: 1 };
 
 /** Frees the room of an upload. */
 export type Leave = (isDelivered: boolean) => void;
@@ -28,12 +30,21 @@ interface Turn extends Upload {
 }
 
 export class UploadWindow {
-  /** The time that the running uploads may need. */
-  neededMs = 0;
   readonly #turns = new Set<Turn>();
-  #running = 0;
+  readonly #running = new Set<Upload>();
+  /** The time that the running uploads need at the line's known speed. */
+  #bookedMs = 0;
   #deliveredBytes = 0;
   #msPerByte = SLOW_MS_PER_BYTE;
+
+  /** The time that the running uploads may need. Pings and other calls wait behind them. */
+  get neededMs(): number {
+    const repeated = [...this.#running].filter((each) => each.timeFactor > 1);
+    const times = repeated.map(
+      (each) => each.timeFactor * (BASE_MS + each.bytes * SLOW_MS_PER_BYTE),
+    );
+    return Math.max(this.#bookedMs, ...times);
+  }
 
   /** Waits for room. Returns nothing if the upload must use another connection. */
   enter(upload: Upload, signal: AbortSignal | undefined): Leave | Promise<Leave | undefined> {
@@ -58,23 +69,23 @@ export class UploadWindow {
 
   #admit(): void {
     for (const turn of this.#turns) {
-      const ms = Math.ceil(turn.bytes * (turn.wasSilent ? SLOW_MS_PER_BYTE : this.#msPerByte));
-      if (this.#running > 0 && this.neededMs + ms > WINDOW_MS) return;
+      const ms = Math.ceil(turn.bytes * this.#msPerByte);
+      if (this.#running.size > 0 && this.#bookedMs + ms > WINDOW_MS) return;
       this.#turns.delete(turn);
-      turn.resolve(this.#occupy(turn.bytes, ms));
+      turn.resolve(this.#occupy(turn, ms));
     }
   }
 
-  #occupy(bytes: number, ms: number): Leave {
+  #occupy(upload: Upload, ms: number): Leave {
     const startMs = performance.now();
     const deliveredBefore = this.#deliveredBytes;
-    this.#running += 1;
-    this.neededMs += ms;
+    this.#running.add(upload);
+    this.#bookedMs += ms;
     return (isDelivered) => {
-      this.#running -= 1;
-      this.neededMs -= ms;
+      this.#running.delete(upload);
+      this.#bookedMs -= ms;
       if (isDelivered) {
-        this.#deliveredBytes += bytes;
+        this.#deliveredBytes += upload.bytes;
         const measured = (performance.now() - startMs) / (this.#deliveredBytes - deliveredBefore);
         this.#msPerByte = Math.max(Math.min(this.#msPerByte, measured), FAST_MS_PER_BYTE);
       }

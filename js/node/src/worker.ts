@@ -1,7 +1,7 @@
 // Claims tasks for the handlers, and stops cleanly.
 
 import { randomUUID } from "node:crypto";
-import { setImmediate, setTimeout } from "node:timers";
+import { setImmediate } from "node:timers/promises";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { Attempt, type Handler, type Host } from "./attempt.js";
 import { Cluster } from "./cluster.js";
@@ -153,22 +153,20 @@ class Worker implements Host {
 /** Stops the worker at the first signal, and ends the grace time at the second. */
 async function runUntilProcessSignal(worker: Worker, graceMs: number): Promise<void> {
   let signals = 0;
-  let isRepetition = false;
-  let hasEnded = false;
-  // Without a listener, a repetition would end the process.
-  const removeIdleListeners = () => {
-    if (isRepetition || !(hasEnded || signals > 1)) return;
+  /** While it is pending, a signal is a repetition. Without a listener, that would end the process. */
+  let repetitions: Promise<void> | undefined;
+  const removeListeners = () => {
     for (const name of STOP_SIGNALS) process.off(name, onSignal);
   };
-  const endRepetitions = () => {
-    isRepetition = false;
-    removeIdleListeners();
+  const ignoreRepetitions = async () => {
+    await pause(REPEATED_SIGNAL_MS);
+    await setImmediate(); // the loop reads waiting signals between the timers and the immediates
+    repetitions = undefined;
+    if (signals > 1) removeListeners();
   };
   const onSignal = () => {
-    if (isRepetition) return;
-    isRepetition = true;
-    // The loop reads waiting signals between the timers and the immediates.
-    setTimeout(() => setImmediate(endRepetitions), REPEATED_SIGNAL_MS).unref();
+    if (repetitions) return;
+    repetitions = ignoreRepetitions();
     signals += 1;
     if (signals > 1) return worker.endGrace();
     worker.stop();
@@ -178,9 +176,9 @@ async function runUntilProcessSignal(worker: Worker, graceMs: number): Promise<v
     worker.log(`stopping: waiting ${wait}; a second signal ends the wait`);
   };
   for (const name of STOP_SIGNALS) process.on(name, onSignal);
-  await worker.run(graceMs).finally(() => {
-    hasEnded = true;
-    removeIdleListeners();
+  await worker.run(graceMs).finally(async () => {
+    await repetitions; // the program may then send itself the signal, in order to end
+    removeListeners();
   });
 }
 

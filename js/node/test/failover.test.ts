@@ -103,6 +103,32 @@ describe("a client", { concurrency: true }, () => {
     assert.equal(task.id, "600000");
   });
 
+  it("gives an upload, and the ping behind it, more time with each try", async (test) => {
+    const peer = await startFake(test, (router) =>
+      router.service(TaskService, { enqueueTask: () => enqueued("t-1") }),
+    );
+    // It is smaller than the peer's window, so the peer sends nothing for 5 s.
+    const { address } = await startRelay(test, peer, 2);
+    const task = await connect({ cluster: address }).enqueue("grade", Buffer.alloc(1e4), soon());
+    assert.equal(task.id, "t-1");
+  });
+
+  it("gives more time to an upload that has waited behind a silent one", async (test) => {
+    const tries = { first: 0, second: 0, third: 0 };
+    const cluster = await startFake(test, (router) =>
+      router.service(TaskService, {
+        enqueueTask({ taskType }, context) {
+          const count = ++tries[taskType as keyof typeof tries];
+          if (taskType === "first" && count === 1) return ignore(context);
+          return sleep(taskType === "third" ? 4500 : 0, enqueued("t-1"));
+        },
+      }),
+    );
+    const client = connect({ cluster });
+    await Promise.all(Object.keys(tries).map((type) => client.enqueue(type, Buffer.alloc(6e4))));
+    assert.equal(tries.third, 1);
+  });
+
   it("lets uploads take turns until it knows the line's speed", async (test) => {
     let open = 0;
     const counts: number[] = [];
@@ -200,6 +226,27 @@ describe("a client with one address", { concurrency: true }, () => {
     );
     const client = connect({ cluster, discoverPeers: true, log() {} });
     assert.equal((await client.enqueue("grade")).id, "other");
+  });
+
+  it("returns first to the address that worked, although it had failed before", async () => {
+    // On real connections, a busy machine would decide whether the second address is tried.
+    const { Peers } = await import(`${process.cwd()}/node_modules/gaia-node/dist/peers.js`);
+    const tried: string[] = [];
+    const peers = new Peers({
+      given: ["given"],
+      discovered: ["hidden"],
+      refresh() {},
+      refreshSoon() {},
+      async connect(address: string) {
+        tried.push(address);
+        if (address === "hidden") throw new Error("no response");
+        return { address, acceptsCalls: true, use: () => () => {}, retire() {} };
+      },
+    });
+    peers.leave((await peers.acquire()).connection, new Error("one failure"));
+    (await peers.acquire()).connection.acceptsCalls = false;
+    await peers.acquire();
+    assert.deepEqual(tried, ["given", "hidden", "given", "given"]);
   });
 
   it("follows its address to a restored cluster", async (test) => {

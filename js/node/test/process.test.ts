@@ -1,16 +1,19 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { createRequire } from "node:module";
-import { describe, it } from "node:test";
+import { describe, it, type TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, Fail, Retry } from "gaia-node";
+import { AlertService, type SubscribeAlertsRequest } from "./gen/gaia/alert/v1/alert_pb.js";
 import { SessionService } from "./gen/gaia/session/v1/session_pb.js";
+import { type ListTasksRequest, TaskService } from "./gen/gaia/task/v1/task_pb.js";
 import { gaia, startFake, startProgram, startWorker, stored, until } from "./support.js";
 
 const ONCE = { maxRetries: 0 };
 
 describe("a worker's process", { concurrency: true }, () => {
-  it("outlives the errors of a job that nothing catches, but not its own", async (test) => {
+  /** `setUp` may add `exit`, a listener that is gone when the program's own error comes. */
+  async function outlivesErrorsOfJobs(test: TestContext, setUp: string) {
     const type = randomUUID();
     const program = startProgram(
       test,
@@ -25,7 +28,7 @@ describe("a worker's process", { concurrency: true }, () => {
         },
       };
       const exit = () => process.exit(9);
-      process.on("uncaughtException", exit);
+      ${setUp};
       const logger = { warn(message) { this.lines.push(message); } };
       await connect({ log: logger.warn }).serve({ "${type}": async (job) => {
         setTimeout(misuses[job.data], 0, job);
@@ -39,6 +42,27 @@ describe("a worker's process", { concurrency: true }, () => {
     await gaia.enqueue(type, "own");
     assert.deepEqual(await program.exited, [1, null]);
     assert.match(program.output, /max_output_kib.*the option log failed.*a bug of the app/s);
+  }
+
+  it("outlives the errors of a job that nothing catches, but not its own", (test) =>
+    outlivesErrorsOfJobs(test, 'process.on("uncaughtException", exit)'));
+
+  it("does so with node:domain, which ts-node loads", (test) =>
+    outlivesErrorsOfJobs(test, 'await import("node:domain")'));
+
+  it("does so with a listener that swallows rejections", (test) =>
+    outlivesErrorsOfJobs(test, 'process.on("unhandledRejection", () => {})'));
+
+  it("can end itself by a signal once it has stopped", async (test) => {
+    const program = startProgram(
+      test,
+      `const served = connect().serve({ "${randomUUID()}"() {} });
+      process.kill(process.pid, "SIGTERM");
+      await served;
+      process.kill(process.pid, "SIGTERM");
+      setTimeout(() => {}, 5000);`,
+    );
+    assert.deepEqual(await program.exited, [null, "SIGTERM"]);
   });
 
   it("takes a signal that npm repeats for one", async (test) => {
@@ -117,6 +141,40 @@ describe("the package", { concurrency: true }, () => {
       ['connect "host"', 'enqueue "delay"', 'status "timeout"', 'serve "limiter"'],
     );
     assert.match(`${warnings[1]}`, /it takes .*delayMs/);
+  });
+
+  it("warns of an unknown option of alerts, and keeps the filter", async (test) => {
+    const subscribeAlerts = async function* ({ filter }: SubscribeAlertsRequest) {
+      yield {
+        event: { alert: { classroomId: filter?.classroomId, studentId: filter?.studentId } },
+      };
+    };
+    const cluster = await startFake(test, (router) =>
+      router.service(AlertService, { subscribeAlerts }),
+    );
+    const warnings: string[] = [];
+    const log = (message: string) => message.includes("ignores") && warnings.push(message);
+    const options = { limit: 3, classroomId: "5b", student_id: "ben" };
+    for await (const { alert } of connect({ cluster, log }).alerts(options)) {
+      assert.deepEqual([alert.classroomId, alert.studentId], ["5b", "ben"]);
+      break;
+    }
+    assert.equal(warnings.length, 1);
+    assert.match(`${warnings[0]}`, /^alerts ignores the option "limit"; it takes classroomId/);
+  });
+
+  it("finds the best match of a key, and trusts no peer that ignores that", async (test) => {
+    let isUpgraded = true;
+    const listTasks = ({ bestMatch }: ListTasksRequest) => {
+      const bestMatchApplied = bestMatch && isUpgraded;
+      const tasks = [{ taskId: bestMatchApplied ? "own" : "of another school" }];
+      return { tasks, optionsApplied: true, bestMatchApplied };
+    };
+    const cluster = await startFake(test, (router) => router.service(TaskService, { listTasks }));
+    const client = connect({ cluster });
+    assert.equal((await client.find("grade", "ben"))?.id, "own");
+    isUpgraded = false;
+    await assert.rejects(client.find("grade", "ben"), { reason: "FEATURE_LEVEL" });
   });
 
   it("takes a signal that is no EventTarget of Node, as in jsdom", async () => {
