@@ -23,7 +23,7 @@ _BRACKETS: Final = re.compile(r"\([^()]*+\)")
 _SEX: Final = re.compile(r"[mfwdMFWD]")
 _CLASS: Final = re.compile(r"[0-9]{1,2} ?[a-zA-Z]?")
 _NAME_WORD: Final = re.compile(
-    r"(?:\w{3,}|sur|zu)?(?:name[ns]?|naam)|prenoms?|cognome|nombres?|apellidos?|姓名|氏名|名前"
+    r"(?:\w{3,30}|sur|zu)?(?:name[ns]?|naam)|prenoms?|cognome|nombres?|apellidos?|姓名|氏名|名前"
 )
 _FAMILY_WORD: Final = re.compile(
     r"last|family|surname|(?:nach|zu|familien)name|achternaam|nom|cognome|apellidos?"

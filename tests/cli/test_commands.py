@@ -462,16 +462,16 @@ def test_a_requeued_group_names_the_command_for_its_dependents(gaia: Gaia) -> No
 
 def test_a_requeue_looks_for_dependents_only_among_the_newest_dead_letters(gaia, monkeypatch):
     monkeypatch.setattr("gaia_grpc.common.left_failed.MOST_READ", 1)
-    session_id = register(gaia, "cli-many")
-    first = gaia("tasks", "enqueue", "cli.many", "--max-retries", "0")[1].split()[0]
+    session_id = register(gaia, "cli-first")
+    first = gaia("tasks", "enqueue", "cli.first", "--max-retries", "0")[1].split()[0]
     for task_type in ("cli.older", "cli.newer", "cli.newer"):
         request = json.dumps({"taskType": task_type, "dependsOn": [first]})
         answer(gaia, "call", "TaskService/EnqueueTask", request)
-    claim = json.dumps({"sessionId": session_id, "taskTypes": ["cli.many"]})
+    claim = json.dumps({"sessionId": session_id, "taskTypes": ["cli.first"]})
     [task] = answer(gaia, "call", "TaskService/ClaimTasks", claim)["tasks"]
     failure = {"taskId": first, "claimToken": task["claimToken"], "sessionId": session_id}
     answer(gaia, "call", "TaskService/FailTask", json.dumps(failure | {"error": "no disk"}))
-    _, command = gaia("tasks", "requeue", "--failed", "--type", "cli.many")[2].splitlines()
+    _, command = gaia("tasks", "requeue", "--failed", "--type", "cli.first")[2].splitlines()
     assert command.endswith("  # 2 of the type cli.newer")
 
 

@@ -199,7 +199,8 @@ async def test_a_run_of_wrong_answers_reaches_the_board_of_a_student_called_answ
     await client.classrooms.put("5c", teacher_ids=["kim"], student_ids=["answers"])
     await client.questions.put("5c", "sum", "2 + 2?", ["4"], teacher_marks_all=True)
     for text in "356":
-        hand_in = await client.answers.submit("5c", "answers", "app", "sum", text)
+        # In an app that has had a right answer, so quick a run is left to the other patterns.
+        hand_in = await client.answers.submit("5c", "answers", "new-app", "sum", text)
         await client.answers.mark("5c", [hand_in.answer_id], False)
     async with school.teach("/class/5c/answers") as kim:
         page = kim.page
