@@ -79,7 +79,10 @@ def test_answers_to_sets_list_the_same_students_as_metrics():
         "lost": log("o" + "x" * 16, 25_000),
     }
     by_metrics, by_sets = (replay(sittings(app), each) for each in (ByMetrics("math"), BySets()))
-    lists = [[{at.student_id for at in Board()(seats)} for seats in each] for each in (by_metrics, by_sets)]
+    lists = [
+        [{at.student_id for at in Board()(seats)} for seats in each]
+        for each in (by_metrics, by_sets)
+    ]
     assert lists[0] == lists[1]
     assert 0.4 < score_list(by_sets, Board()).listed < 2 / 3
     assert score_pushes(by_sets).an_hour == score_pushes(by_metrics).an_hour > 0
