@@ -11,7 +11,7 @@ from gaia_grpc.errors import GaiaError
 if TYPE_CHECKING:
     from gaia.task.v1 import task_pb2
 
-MOST_READ: Final = 1_000
+MAX_READ: Final = 1_000
 """And one for each requeued task, so that other dead letters don't slow a requeue down."""
 
 
@@ -31,7 +31,7 @@ async def find_left_failed(
         read = []
         async for task in newest_failed:
             read.append(task)
-            if len(read) == MOST_READ + len(requeued):
+            if len(read) == MAX_READ + len(requeued):
                 break
         # In the order of their ids, a flow comes before what depends on it.
         for task in filter(is_own, reversed(read)):

@@ -43,7 +43,7 @@ _OTHER_HEADINGS: Final = ("house", "haus", "form", "note", "notes")
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """What the teacher has said about a list. It counts only if there is a question."""
+    """The teacher's answer about a list. It counts only if there is a question."""
 
     header: bool | None = None
     columns: Sequence[str] = ()

@@ -461,7 +461,7 @@ def test_a_requeued_group_names_the_command_for_its_dependents(gaia: Gaia) -> No
 
 
 def test_a_requeue_looks_for_dependents_only_among_the_newest_dead_letters(gaia, monkeypatch):
-    monkeypatch.setattr("gaia_grpc.common.left_failed.MOST_READ", 1)
+    monkeypatch.setattr("gaia_grpc.common.left_failed.MAX_READ", 1)
     session_id = register(gaia, "cli-first")
     first = gaia("tasks", "enqueue", "cli.first", "--max-retries", "0")[1].split()[0]
     for task_type in ("cli.older", "cli.newer", "cli.newer"):

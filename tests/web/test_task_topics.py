@@ -68,7 +68,7 @@ async def test_a_group_is_listed_by_pages_and_requeued_alone(client, monkeypatch
 async def test_a_requeue_looks_for_dependents_only_among_the_newest_dead_letters(
     client, monkeypatch
 ):
-    monkeypatch.setattr("gaia_grpc.common.left_failed.MOST_READ", 1)
+    monkeypatch.setattr("gaia_grpc.common.left_failed.MAX_READ", 1)
     task = (await client.tasks.enqueue("mark", max_retries=0)).task
     for task_type in ("old", "new", "new"):
         await client.tasks.enqueue(task_type, depends_on=[task.task_id])

@@ -1,4 +1,4 @@
-"""What a task is doing, as its caller may read it."""
+"""A task's state and activity, as its caller may read them."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class TaskStatus:
     state: str
     """PENDING, SCHEDULED, CLAIMED, BLOCKED, COMPLETED, FAILED or CANCELLED."""
     progress: float
-    """What the last run has reported with `current_job().progress`, from 0 to 1."""
+    """The last value of `current_job().progress`, from 0 to 1."""
     waits: tuple[OpenWait, ...]
     """The oldest comes first."""
     steps: tuple[str, ...]

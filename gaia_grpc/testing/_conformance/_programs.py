@@ -33,7 +33,7 @@ RULES = {
 }
 """The remedy for each."""
 MAX_LINE_LENGTH = 500
-"""Of a quoted error. A program may print a payload of a megabyte."""
+"""The length of a quoted error. A program may print a payload of a megabyte."""
 
 
 class Program:
