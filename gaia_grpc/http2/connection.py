@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final
 
+from gaia_grpc.common.cycles import free_transport
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.headers import Header
 from gaia_grpc.http2.limits import Limits
@@ -435,6 +436,7 @@ class Connection(asyncio.Protocol):
     def connection_lost(self, error: Exception | None) -> None:
         self._lose(getattr(error, "strerror", None) or "")
         self.set_timer(None)
+        free_transport(self.transport)
 
     def _lose(self, cause: str) -> None:
         if self.is_lost:

@@ -33,6 +33,10 @@ def direct_writer(call: object) -> Callable[[Any], bool] | None:
     return call.write_now if isinstance(call, DirectStream) else None
 
 
+def _nothing(*_: object) -> None:
+    """Replaces the functions of a closed stream."""
+
+
 class Duplex(Generic[In, Out]):
     """One task awaits `read`. Another iterates over this object, and writes what that yields."""
 
@@ -123,6 +127,11 @@ class Duplex(Generic[In, Out]):
         """Ends the iteration as soon as `give` has nothing left."""
         self._is_finished = True
         self.wake_writer()
+
+    def close(self) -> None:
+        """Ends the cycle with its owner, which a peer may have frozen (`node/collecting.py`)."""
+        self._take = self._give = _nothing
+        self.write_now = None
 
     def __aiter__(self) -> Self:
         return self

@@ -118,9 +118,10 @@ class Stream(ABC):
         try:
             take(message)
         except Exception as error:
-            self.on_message = None
+            self.on_message = self._reader = None
             if not reader.done():
                 reader.set_exception(error)
+            del reader  # the error refers to this frame and this stream
         return True
 
     def on_end(self) -> None:

@@ -23,7 +23,7 @@ class _ClosedError(Exception):
 
 
 class AppendSession:
-    """One inbound stream. `read` and `write` each need a task."""
+    """One inbound stream. `read` and `write` each need a task; `close` follows them."""
 
     def __init__(
         self,
@@ -64,6 +64,10 @@ class AppendSession:
         with contextlib.suppress(grpc.aio.BaseError):
             async for frame in self._frames:
                 await context.write(frame)
+
+    def close(self) -> None:
+        """Takes and sends no more frames."""
+        self._frames.close()
 
     def _take(self, message: pb.AppendEntriesRequest) -> None:
         if message.closing:

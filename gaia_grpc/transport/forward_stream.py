@@ -109,6 +109,7 @@ class ForwardStream:
             raise self._lost(pending, "no answer in time") from None
         finally:
             self._pending.pop(call_id, None)
+            del pending  # its error refers to this frame
 
     def _lost(self, pending: _Pending, why: str) -> GaiaError:
         if pending.sent and not pending.call.is_read:

@@ -192,7 +192,10 @@ async def unbroken(work: Awaitable[Result]) -> Result:
         if not task.cancelled():
             task.exception()  # retrieved, or asyncio would log it
         raise asyncio.CancelledError
-    return task.result()
+    try:
+        return task.result()
+    finally:
+        del task  # its error refers to this frame
 
 
 ACCEPTED = ("gaia-raft", "accepted")

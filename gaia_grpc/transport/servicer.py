@@ -205,6 +205,7 @@ class RaftServicer(raft_pb2_grpc.RaftServiceServicer):
         finally:
             if self._appends.get(peer) is stream:
                 del self._appends[peer]
+            stream.close()
             refused = inbound.accepts(hello) is not None
             if not (stream.closed_by_leader or self._closing or refused):
                 self._probes.spawn(self._probe(inbound, peer, stream.term), f"probe-{peer}")

@@ -174,6 +174,7 @@ class _Transfer:
         def ended(task: asyncio.Task[None]) -> None:
             if not task.cancelled() and (error := task.exception()) is not None:
                 log.error("task failed", task=task.get_name(), exc_info=error)
+            del self.task  # its error refers back to this transfer
             on_ended(self)
 
         self.task.add_done_callback(ended)

@@ -8,9 +8,9 @@ the last one is stored.
 from __future__ import annotations
 
 import asyncio
+import weakref
 import zlib
 from collections.abc import Callable
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import grpc
@@ -143,8 +143,7 @@ class SnapshotSession:
     async def run(self, first: pb.InstallSnapshotRequest, context: Context[Any, Any]) -> None:
         """Stores chunks until the stream ends; raises a `GaiaError` if that fails."""
         offer = offer_from_proto(first, self._hello.from_node)
-        task = asyncio.current_task()
-        transfer = await self._intake.begin(self._inbound, offer, partial(_cancel, task))
+        transfer = await self._intake.begin(self._inbound, offer, _canceller())
         response = self.response
         response.term = offer.term
         try:
@@ -173,6 +172,15 @@ class SnapshotSession:
             raise refused(IDLE, "no chunk arrived in time") from None
 
 
-def _cancel(task: asyncio.Task[Any] | None) -> None:
-    if task is not None:
-        task.cancel()
+def _canceller() -> Callable[[], None]:
+    """Returns a function that cancels the current task.
+
+    Its reference is weak, because the task's error refers to all that holds the function.
+    """
+    reference = weakref.ref(asyncio.current_task())
+
+    def cancel() -> None:
+        if (task := reference()) is not None:
+            task.cancel()
+
+    return cancel

@@ -10,6 +10,7 @@ import asyncio
 import random
 import re
 import time
+import weakref
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -22,6 +23,7 @@ from nats.errors import Error as NatsError
 from nats.js import JetStreamContext
 from nats.js.errors import APIError
 
+from gaia_grpc.common.cycles import free_transport
 from gaia_grpc.errors import ConfigError, StartupError, StorageFullError, UnavailableError
 from gaia_grpc.node.stream.api import RefusedError
 from gaia_grpc.node.stream.jetstream.credentials import read_login
@@ -50,7 +52,23 @@ Receiver = Callable[[Msg], Awaitable[None]]
 
 class _Client(Client):
     """Follows the limit on messages. That of an account comes only after the login, and nats-py
-    keeps the first one."""
+    keeps the first one.
+
+    After `close` it has no reference cycles, because a peer may have frozen it.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._ps.nc = weakref.proxy(self)
+
+    async def close(self) -> None:
+        try:
+            await super().close()
+        finally:
+            # They are cancelled, and their errors refer to this client.
+            self._reading_task = self._ping_interval_task = self._flusher_task = None
+            if (writer := getattr(self._transport, "_bare_io_writer", None)) is not None:
+                free_transport(writer.transport)
 
     async def _process_info(self, info: dict[str, Any], initial_connection: bool = False) -> None:
         if info.get("max_payload", 0) > 0:
