@@ -5,9 +5,8 @@ stands still for 0.4 s, longer than an election timeout. All peers apply the sam
 still together. Records have no reference cycles, so they are freed without a collection. After a
 long collection, all objects that remain are therefore left out of later ones (`gc.freeze`).
 
-Frozen objects with reference cycles are never freed. Those are at most the calls and streams that
-were open at the time. It only happens if some 50,000 objects of the state are new since the last
-time; with a small state, nothing is frozen.
+Frozen objects with reference cycles are never freed. So whatever lasts and then ends, such as a
+stream, a connection or a state, must end its own cycles. `tests/support/freezing.py` checks that.
 
 By default Python collects after 700 new objects, fewer than a few calls in flight hold. It would
 visit the objects of each call several times, and find no garbage.
@@ -74,12 +73,15 @@ class ShortCollections:
         gc.set_threshold(*self._usual)
 
     async def run(self) -> None:
-        """Collects whenever there are `MAX_YOUNG` young objects, until it is cancelled."""
+        """Collects whenever there are `MAX_YOUNG` young objects, until it is cancelled.
+
+        It rests while the collector is paused for the load of a snapshot.
+        """
         counted_s = due_s = time.thread_time()
         before = 0
         while True:
             await asyncio.sleep(WAKE_EVERY_S)
-            if (now_s := time.thread_time()) < due_s:
+            if (now_s := time.thread_time()) < due_s or not gc.isenabled():
                 continue
             young = count_young()
             growth, passed_s = young - before, now_s - counted_s

@@ -29,6 +29,11 @@ class SnapshotDecoder:
         self._tags = [tag_of(part.name) for part in self._machine.parts]
         self._place = 0
 
+    @property
+    def machine(self) -> StateMachine:
+        """The machine that is being built; only `finish` makes it usable."""
+        return self._machine
+
     def feed(self, data: bytes) -> None:
         """Takes the next bytes, cut anywhere. Raises `StorageDamagedError`."""
         buffer = self._buffer

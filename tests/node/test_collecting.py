@@ -15,6 +15,7 @@ import pytest
 
 from gaia_grpc.node import collecting
 from gaia_grpc.node.collecting import LONG_NS, MAX_YOUNG, THRESHOLDS, ShortCollections
+from gaia_grpc.node.snapshots.restoring import collector_paused
 from tests.support.virtual_cluster import pass_time
 from tests.support.virtual_time import in_virtual_time
 
@@ -111,6 +112,21 @@ async def test_a_table_that_drops_as_much_as_it_adds_leaves_few_young_objects(
         assert await most_young() < 1.5 * MAX_YOUNG
     finally:
         counting.cancel()
+
+
+@in_virtual_time
+async def test_nothing_is_collected_during_the_load_of_a_snapshot(monkeypatch):
+    collected = []
+    monkeypatch.setattr(collecting, "COUNT_AFTER_S", (0, 0))
+    monkeypatch.setattr(collecting, "count_young", lambda: 2 * MAX_YOUNG)
+    monkeypatch.setattr(gc, "collect", lambda: collected.append(True))
+    running = asyncio.create_task(ShortCollections().run())
+    with collector_paused():
+        await pass_time(1)
+    assert not collected
+    await pass_time(1)
+    running.cancel()
+    assert collected
 
 
 def test_a_count_keeps_no_object_of_another_thread_alive():

@@ -21,6 +21,7 @@ SLICE_NS = 1_000_000
 _LARGE = 64
 _STEP = 5
 _PACKAGE = "gaia_grpc.state"
+_COLLECTIONS = (dict, list, set, deque, tuple)
 
 Container = dict[object, object] | list[object] | set[object] | deque[object]
 
@@ -56,7 +57,7 @@ def _structure(roots: Iterable[object], limit: int) -> tuple[dict[int, object], 
         if isinstance(each, MethodType):
             seen[id(each)] = each
             waiting.append(each.__self__)
-        elif isinstance(each, dict | list | set | deque | tuple):
+        elif isinstance(each, _COLLECTIONS):
             seen[id(each)] = each
             if len(each) <= limit:
                 waiting.extend(each.values() if isinstance(each, dict) else each)
@@ -68,14 +69,15 @@ def _structure(roots: Iterable[object], limit: int) -> tuple[dict[int, object], 
     return seen, large
 
 
-def _shared_roots() -> Iterator[object]:
-    """Yields the values of modules and classes, which all states share."""
-    for name, module in sorted(sys.modules.items()):
-        if name.startswith(_PACKAGE):
-            for value in list(vars(module).values()):
-                yield value
-                if isinstance(value, type):
-                    yield from vars(value).values()
+def _shared_roots() -> list[object]:
+    """Returns the values of modules and classes, which all states share.
+
+    Many modules import the same class. A visit for each of them would block the loop for 0.1 s.
+    """
+    modules = [module for name, module in list(sys.modules.items()) if name.startswith(_PACKAGE)]
+    values = {id(each): each for module in modules for each in vars(module).values()}.values()
+    kinds = [each for each in values if isinstance(each, type)]
+    return [*values, *(each for kind in kinds for each in vars(kind).values())]
 
 
 def _is_ours(each: object) -> bool:

@@ -75,6 +75,8 @@ class Restorer:
         self._disk = disk
         self._on_restored = on_restored
         self._task: asyncio.Task[None] | None = None
+        self._unused: list[StateMachine] = []
+        """States that are replaced or not in place yet. No collection frees a frozen one."""
 
     def start(self, meta: SnapshotMeta) -> None:
         """Starts to restore a snapshot; gives up an older one."""
@@ -103,15 +105,22 @@ class Restorer:
             self._engine.fail(InvariantError(f"restoring a snapshot failed: {error!r}"))
 
     async def _restore(self, meta: SnapshotMeta) -> None:
+        await self._free_unused()  # or three states would need memory at once
         with collector_paused():
-            replaced = await self._replace(meta)
-        if replaced is not None:
-            for _ in discard(replaced):
-                await asyncio.sleep(_PAUSE_S)
+            is_in_place = await self._replace(meta)
+        await self._free_unused()
+        if is_in_place:
             await self._disk.run(partial(self._store.drop_older, meta))
 
-    async def _replace(self, meta: SnapshotMeta) -> StateMachine | None:
-        """Replaces the state and returns the old one; None if a newer snapshot is on its way."""
+    async def _free_unused(self) -> None:
+        """If this is cancelled, the next restore continues it."""
+        while self._unused:
+            for _ in discard(self._unused[-1]):
+                await asyncio.sleep(_PAUSE_S)
+            self._unused.pop()
+
+    async def _replace(self, meta: SnapshotMeta) -> bool:
+        """Replaces the state; returns False instead if a newer snapshot is on its way."""
         started_s = time.monotonic()
         reader = await self._open(meta)
         try:
@@ -125,8 +134,9 @@ class Restorer:
             # must not be applied to this state. `start` is called again when the newer one is
             # durable on disk.
             log.info("restore_superseded", index=meta.index)
-            return None
-        replaced = self._engine.applier.replace(machine, meta)
+            return False
+        self._unused.remove(machine)
+        self._unused.append(self._engine.applier.replace(machine, meta))
         self._engine.wake()
         state_hash = machine.state_hash(meta.index)
         log.info(
@@ -144,7 +154,7 @@ class Restorer:
                 b"" if state_hash is None else state_hash[1],
             )
         )
-        return replaced
+        return True
 
     async def _open(self, meta: SnapshotMeta) -> SnapshotReader:
         """Opens the snapshot, if need be as soon as the process may open a file again."""
@@ -157,6 +167,7 @@ class Restorer:
 
     async def _read(self, reader: SnapshotReader) -> StateMachine:
         decoder = SnapshotDecoder()
+        self._unused.append(decoder.machine)
         offset = 0
         while data := await self._disk.run(partial(reader.read, offset, _READ_BYTES)):
             offset += len(data)
