@@ -56,5 +56,5 @@ async def test_a_connection_that_has_ended_is_freed(connection, end):
         await insist(ALONE, lambda: ask(connection))
         freeze()
         await end(connection)
-        await connection.close()  # its task refers to the last two clients
-        connection._ready = None
+        await connection.close()
+        connection._ready = connection._keeping = None  # they refer to the last clients
