@@ -65,6 +65,8 @@ class SnapshotStream:
                 raise UnavailableError(f"{self._peer} ended the transfer early") from None
             finally:
                 call.cancel()
+                if call.cancelled():  # grpcio's call is in a cycle until its error is taken
+                    await asyncio.gather(call, return_exceptions=True)
 
     async def _offer(self, call: SnapshotCall, term: Term, snapshot: OutgoingSnapshot) -> int:
         """Returns how many bytes the receiver already has."""

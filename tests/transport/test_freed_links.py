@@ -12,7 +12,7 @@ from gaia_grpc.transport.api import ForwardedCall
 from tests.support.certificates import Authority
 from tests.support.freezing import freeze, leaving_no_garbage
 from tests.support.served_peer import eventually
-from tests.transport.peers import WAIT_S
+from tests.transport.peers import WAIT_S, options_with
 from tests.transport.snapshots import META
 
 pytestmark = pytest.mark.slow
@@ -95,7 +95,9 @@ async def test_a_link_to_a_peer_that_is_down_is_freed(cluster):
 
 @pytest.mark.parametrize("end", ["delivery", "full disk", "cancellation", "crash"])
 async def test_a_transfer_of_a_snapshot_is_freed(cluster, end):
-    a, b = await cluster(2)
+    # The cancellation comes in the pause after a chunk, when the sender does not await its call.
+    slow = options_with(snapshot_rate_size_bytes_per_s=1)
+    a, b = await cluster(2, slow if end == "cancellation" else None)
     has_begun, may_go_on = asyncio.Event(), asyncio.Event()
 
     async def before_append(sink, data):
