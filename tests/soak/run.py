@@ -2,6 +2,7 @@
 
 import asyncio
 import sys
+from collections import Counter
 from contextlib import AsyncExitStack
 
 import psutil
@@ -9,7 +10,9 @@ import psutil
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster
 from tests.chaos.queue_controls import ControlUsers
+from tests.soak import probe
 from tests.soak import users as people
+from tests.soak.visitors import visit
 from tests.support.pages import ROOT
 
 MIB = 1 << 20
@@ -17,10 +20,14 @@ CAP_BYTES = 2 << 30
 CAPPED = (
     "-c",
     f"import resource, runpy; resource.setrlimit(resource.RLIMIT_DATA, ({CAP_BYTES},) * 2); "
-    "runpy.run_module('gaia_grpc', run_name='__main__')",
+    f"runpy.run_path({probe.__file__!r}, run_name='__main__')",
 )
 """Unlike a control group, this needs no privileges. It also counts memory that is not touched."""
 APPS = 4
+VISITORS = 60
+VISIT_S = 20
+MAX_GARBAGE = 5 * VISITORS
+"""Objects of all peers. A call that fails just as it is frozen may leave some."""
 LOGS = ROOT / ".cache/soak"
 OVERTIME_S = 2 * people.STARVED_S + 60
 HEADINGS = (
@@ -82,6 +89,26 @@ async def report_each_minute(cluster, users):
         before, sent_before = now, sent
 
 
+async def come_and_go(cluster, users):
+    """Runs until it is cancelled. The peers freeze the first visitors, and others by chance."""
+    while True:
+        async with visit(cluster.client, VISITORS):
+            if not users.counts["visitors"]:
+                for name in cluster.node_ids:
+                    await probe.freeze(cluster.peer(name))
+            users.counts["visitors"] += VISITORS
+            await asyncio.sleep(VISIT_S)
+
+
+async def check_garbage(cluster, users):
+    garbage = Counter()
+    for name in cluster.node_ids:
+        garbage += await probe.thaw(cluster.peer(name))
+    users.counts["garbage"] = garbage.total()
+    if garbage.total() > MAX_GARBAGE:
+        users.faults.append(f"the peers never free {dict(garbage.most_common(20))}")
+
+
 async def use(cluster, users):
     async with AsyncExitStack() as stack:
         apps = [
@@ -94,7 +121,11 @@ async def use(cluster, users):
         controls = ControlUsers(apps[1], stopping)
         async with asyncio.TaskGroup() as group:
             controlling = group.create_task(controls.run())
-            endless = (report_each_minute(cluster, users), users.restart_the_converter())
+            endless = (
+                report_each_minute(cluster, users),
+                users.restart_the_converter(),
+                come_and_go(cluster, users),
+            )
             helpers = [group.create_task(each) for each in endless]
             work = (
                 *(users.call(apps[at % APPS], at) for at in range(people.CALLERS)),
@@ -130,6 +161,7 @@ async def soak(minutes, megabytes_per_s, seed=1):
                 await use(cluster, users)
             await cluster.aio.wait_applied_equal()
             users.counts["term"] = cluster.status(cluster.leader()).term
+            await check_garbage(cluster, users)
         except* Exception as group:
             users.faults += sorted({f"{type(at).__name__}: {at}" for at in group.exceptions})[:10]
         dead = [name for name in cluster.node_ids if not cluster.peer(name).running]
