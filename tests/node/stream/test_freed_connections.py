@@ -45,7 +45,8 @@ async def leave(connection):
 async def lose(connection):
     number = connection.number
     writer = connection._client._transport._io_writer
-    writer.get_extra_info("socket").shutdown(socket.SHUT_RDWR)
+    with writer.get_extra_info("socket").dup() as own:
+        own.shutdown(socket.SHUT_RDWR)
     await until(lambda: connection.number > number)
 
 
