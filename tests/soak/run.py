@@ -12,7 +12,7 @@ from gaia_grpc.testing import Cluster
 from tests.chaos.queue_controls import ControlUsers
 from tests.soak import probe
 from tests.soak import users as people
-from tests.soak.visitors import visit
+from tests.soak.visitors import sdk_client, visit
 from tests.support.pages import ROOT
 
 MIB = 1 << 20
@@ -92,7 +92,7 @@ async def report_each_minute(cluster, users):
 async def come_and_go(cluster, users):
     """Runs until it is cancelled. The peers freeze the first visitors, and others by chance."""
     while True:
-        async with visit(cluster.client, VISITORS):
+        async with visit(lambda: sdk_client(cluster), VISITORS):
             if not users.counts["visitors"]:
                 for name in cluster.node_ids:
                     await probe.freeze(cluster.peer(name))

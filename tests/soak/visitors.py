@@ -9,15 +9,21 @@ AT_ONCE = 20
 
 
 @asynccontextmanager
+async def sdk_client(cluster):
+    async with cluster.client() as client:
+        await open_stream(client.connection)
+        await client.tasks.stats()
+        yield
+
+
+@asynccontextmanager
 async def visit(connect, count):
-    """Keeps so many new clients connected."""
+    """Keeps so many new clients connected; `connect` returns the context manager of one."""
     async with AsyncExitStack() as stack:
 
         async def arrive(count):
             for _ in range(count):
-                client = await stack.enter_async_context(connect())
-                await open_stream(client.connection)
-                await client.tasks.stats()
+                await stack.enter_async_context(connect())
 
         async with asyncio.TaskGroup() as group:
             for first in range(AT_ONCE):

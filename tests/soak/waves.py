@@ -5,28 +5,46 @@ The peer freezes its objects in each wave, which is the worst case.
 
 import argparse
 import asyncio
-import os
 import sys
+from contextlib import asynccontextmanager
+from functools import partial
 
 import psutil
+from gaia.batch.v1.batch_pb2_grpc import BatchServiceStub
+from gaia.task.v1.task_pb2 import GetQueueStatsRequest
 
 from gaia_grpc.common import open_files
-from gaia_grpc.http2.choice import NGHTTP2, TRANSPORTS, VARIABLE
+from gaia_grpc.http2.choice import NGHTTP2, TRANSPORTS, VARIABLE, open_channel
+from gaia_grpc.http2.tls import ClientTls
 from gaia_grpc.testing import Cluster
 from tests.soak import probe
 from tests.soak.run import say
 from tests.soak.visitors import visit
+from tests.support.streamed_calls import exchange
 
 WARM_WAVES = 5
 MAX_GROWTH_MB = 10
 REST_S = 1
 
 
+@asynccontextmanager
+async def device(cluster):
+    """Makes one call on a stream. The SDK would need several times the CPU time of the peer."""
+    credentials = cluster.credentials
+    tls = ClientTls(credentials.ca, credentials.server_name)
+    async with open_channel(NGHTTP2, cluster.address("n1"), (), tls) as channel:
+        metadata = (("authorization", f"Bearer {credentials.token}"),)
+        stream = BatchServiceStub(channel).StreamCalls(metadata=metadata)
+        [result] = await exchange(stream, GetQueueStatsRequest())
+        assert not result.code, result.message
+        yield
+
+
 async def measure(cluster, waves, clients):
     """Returns the peer's memory after each wave, in MB."""
     peer, memory_mb = cluster.peer("n1"), []
     for wave in range(1, waves + 1):
-        async with visit(cluster.client, clients):
+        async with visit(partial(device, cluster), clients):
             await probe.freeze(peer)
         await asyncio.sleep(REST_S)
         memory_mb.append(psutil.Process(peer.pid).memory_info().rss / 1e6)
@@ -42,7 +60,6 @@ def main():
     parser.add_argument("--transport", choices=TRANSPORTS, help="of the peer; by default each")
     options = parser.parse_args()
     open_files.raise_limit()
-    os.environ[VARIABLE] = NGHTTP2  # for the clients, which then need less CPU time
     growths_mb = []
     for transport in [options.transport] if options.transport else TRANSPORTS:
         say(transport)
