@@ -14,6 +14,7 @@ from gaia.batch.v1.batch_pb2_grpc import BatchServiceStub
 from gaia.task.v1.task_pb2 import GetQueueStatsRequest
 
 from gaia_grpc.common import open_files
+from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.http2.choice import NGHTTP2, TRANSPORTS, VARIABLE, open_channel
 from gaia_grpc.http2.tls import ClientTls
 from gaia_grpc.testing import Cluster
@@ -30,7 +31,7 @@ REST_S = 1
 @asynccontextmanager
 async def device(cluster):
     """Makes one call on a stream. The SDK would need several times the CPU time of the peer."""
-    credentials = cluster.credentials
+    credentials = find_credentials(cluster.credentials)
     tls = ClientTls(credentials.ca, credentials.server_name)
     async with open_channel(NGHTTP2, cluster.address("n1"), (), tls) as channel:
         metadata = (("authorization", f"Bearer {credentials.token}"),)
