@@ -23,8 +23,17 @@ from tests.support.streamed_calls import ENQUEUE, STREAM, enqueue, message_of
 
 pytestmark = pytest.mark.slow
 
+METRICS = "/gaia.metrics.v1.MetricsService/StreamMetrics"
 CLAIM = "/gaia.task.v1.TaskService/ClaimTasks"
 METADATA = (("authorization", "Bearer pat"),)
+BATCH = metrics_pb2.MetricBatch(
+    student_id="ann",
+    app_name="math",
+    source_id="tablet",
+    source_epoch=1,
+    sequence=1,
+    metrics=[{"metric_type": "answers", "value": 1}],
+)
 
 
 class Device:
@@ -41,7 +50,7 @@ class Device:
         call = self.channel.stream_stream(method)(metadata=self._metadata)
         self.calls.append(call)
         await call.write(request.SerializeToString())
-        if method == STREAM:
+        if method in (STREAM, METRICS):
             self.uploads.append(call)
         else:
             await call.done_writing()
@@ -66,6 +75,7 @@ class Device:
         )
         for method, request in {
             STREAM: calls,
+            METRICS: metrics_pb2.StreamMetricsRequest(batch=BATCH),
             WATCH_TASKS: task_pb2.WatchTasksRequest(),
             "/gaia.task.v1.TaskService/WatchOutput": task_pb2.WatchOutputRequest(
                 task_id=task.task_id

@@ -87,8 +87,10 @@ class MetricStream:
 
     async def close(self) -> None:
         """Ends the reading task. Batches without an answer may still be stored."""
-        self._task.cancel()
-        await asyncio.wait((self._task,))
+        task, self._error = self._task, None
+        del self._task  # both errors refer back to this stream, which the peer may have frozen
+        task.cancel()
+        await asyncio.wait((task,))
         while not self._answers.empty():
             answer = self._answers.get_nowait()
             if isinstance(answer, AwaitedCall):
