@@ -8,6 +8,8 @@ from gaia.alert.v1 import alert_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.batch_times import MAX_TIME_MS, add_wait
+from gaia_grpc.services.metrics.backlog import Backlog
+from gaia_grpc.state.base import work
 from gaia_grpc.state.windows.spellings import WORDS
 from tests.support.served_peer import TIMEOUT_S
 
@@ -100,3 +102,23 @@ def test_the_contract_names_each_type_of_the_detector():
     [comment] = re.findall(r"((?://.*\n)+)message Metric \{", contract.read_text(encoding="utf-8"))
     synonyms = {"errors", "mistake"}
     assert set(re.findall(r"`(\w+)`", comment)) == WORDS.keys() - synonyms
+
+
+async def test_a_call_goes_back_once_for_all_batches_that_an_entry_leaves(peer, monkeypatch):
+    """Each time costs as much as the call has students."""
+    entries, put_back = [], Backlog.put_back
+
+    def noted(backlog, call):
+        entries.append(peer.node.machine.applied_index)
+        put_back(backlog, call)
+
+    monkeypatch.setattr(Backlog, "put_back", noted)
+    monkeypatch.setattr(work, "ENTRY_US", 1)
+    monkeypatch.setattr(work, "FRESH_US", 1)
+    batches = [batch_of(five_errors(2_000)) for _ in range(4)]
+    for number, batch in enumerate(batches):
+        batch.student_id = batch.source_id = f"s{number}"
+    request = metrics_pb2.PublishMetricsRequest(batches=batches)
+    response = await peer.metrics.PublishMetrics(request, timeout=TIMEOUT_S)
+    assert [each.accepted_count for each in response.results] == [5] * 4
+    assert len(entries) == len(set(entries)) > 1
