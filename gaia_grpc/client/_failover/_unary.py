@@ -29,12 +29,13 @@ from gaia_grpc.client._failover._supervisor import Supervisor
 from gaia_grpc.client._failover._window import (
     LARGE_CALL_BYTES,
     LARGE_CALL_WEIGHT,
+    MAX_CALL_BYTES,
     MIN_CALL_BYTES,
     MIN_WAIT_BYTES,
 )
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.retry import Attempts, Next
-from gaia_grpc.client.rpc_errors import leader_hint
+from gaia_grpc.client.rpc_errors import leader_hint, names_proxy_refusal
 from gaia_grpc.errors import (
     GaiaError,
     OutcomeUnknownError,
@@ -82,10 +83,13 @@ class UnaryCall(Operation):
         left_s = MIN_ATTEMPT_S if timeout_s < MIN_ATTEMPT_S else timeout_s
         self.deadline_s = self.supervisor.loop.time() + left_s
         windows = self.supervisor.windows
-        is_large = self._size_bytes > LARGE_CALL_BYTES and not self._waits
-        key = self._key = hash((self.caller.metadata, type(self._request), self._waits, is_large))
+        key = hash((self.caller.metadata, type(self._request), self._waits))
+        size = self._size_bytes
+        if size > LARGE_CALL_BYTES and not self._waits:
+            size = min(size * LARGE_CALL_WEIGHT, MAX_CALL_BYTES)
+            key = hash((key, "largest" if size == MAX_CALL_BYTES else "large"))
+        self._key = key
         least = MIN_WAIT_BYTES if self._waits else MIN_CALL_BYTES
-        size = self._size_bytes * LARGE_CALL_WEIGHT if is_large else self._size_bytes
         size = self._room_bytes = least if size < least else size
         self._window: Hashable | None = key if windows.try_acquire(key, size) else None
         try:
@@ -127,7 +131,9 @@ class UnaryCall(Operation):
 
     def after_failure(self, failure: GaiaError, step: Next) -> Next:
         self._is_retry = True
-        self._was_refused = isinstance(failure, ResourceExhaustedError)
+        self._was_refused = isinstance(failure, ResourceExhaustedError) or (
+            self._size_bytes > LARGE_CALL_BYTES and names_proxy_refusal(failure)
+        )
         if self._was_refused and self._window == self._key:
             self._leave_window()  # the limit that it has met may not apply to other calls
         if isinstance(failure, OutcomeUnknownError):

@@ -1,7 +1,9 @@
 """Heartbeats, waits, watches, chunks and the window, between the SDK and a served peer."""
 
 import asyncio
+from contextlib import nullcontext
 
+import grpc
 import pytest
 from gaia.batch.v1.batch_pb2 import StreamCallsRequest
 from gaia.task.v1 import task_pb2
@@ -10,7 +12,8 @@ from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 from gaia_grpc.client import Client
 from gaia_grpc.client._failover import _stream, _unary, _window
 from gaia_grpc.client.retry import Next
-from gaia_grpc.errors import UnauthenticatedError, UnavailableError
+from gaia_grpc.client.rpc_errors import to_gaia_error
+from gaia_grpc.errors import OutcomeUnknownError, UnauthenticatedError, UnavailableError
 from gaia_grpc.services.batches import stream as served
 from gaia_grpc.services.batches.outbox import CHUNK_BYTES
 from gaia_grpc.testing.network import Network
@@ -155,6 +158,56 @@ async def test_large_calls_take_turns_and_small_ones_pass_them():
         await asyncio.gather(*calls)
         types = [each.task_type async for each in client.tasks.list()]
         assert (sorted(types[:5]), types[5:]) == (["a"] * 4 + ["small"], ["a"] * 2)
+
+
+def batch_of(size):
+    return task_pb2.BatchEnqueueTasksRequest(tasks=[task_pb2.NewTask(payload=bytes(size))])
+
+
+@pytest.mark.parametrize(
+    ("stuck_mib", "size", "is_sent"),
+    [([12] * 3, 200_000, True), ([12], 3 << 20, True), ([3] * 2, 3 << 20, False)],
+    ids=["a smaller one passes", "one never fills the window", "two do"],
+)
+@pytest.mark.ordered_tasks
+async def test_the_largest_calls_go_two_at_a_time(monkeypatch, stuck_mib, size, is_sent):
+    async def attempt(call):
+        return call._request if call._request is late else await asyncio.Future()
+
+    late = batch_of(size)
+    async with serve_peer() as peer, streaming(peer) as client:
+        monkeypatch.setattr(_unary.UnaryCall, "attempt", attempt)
+        stuck = [asyncio.create_task(client.call(None, batch_of(at << 20))) for at in stuck_mib]
+        await asyncio.sleep(0)
+        with nullcontext() if is_sent else pytest.raises(UnavailableError, match="too many"):
+            assert await client.call(None, late, timeout=10 if is_sent else 0.05) is late
+        for each in stuck:
+            await cancel(each)
+        assert not any(vars(client.connection._supervisor.windows).values())
+
+
+@pytest.mark.parametrize("is_refused", [True, False], ids=["by a proxy", "no response"])
+@pytest.mark.ordered_tasks
+async def test_large_calls_that_a_proxy_refuses_leave_the_window(monkeypatch, is_refused):
+    async def send(call, _):
+        if call._request is late:
+            return late
+        failed.append(call)
+        if not is_refused:
+            raise OutcomeUnknownError("no response")
+        none = grpc.aio.Metadata()
+        raise to_gaia_error(grpc.aio.AioRpcError(grpc.StatusCode.UNKNOWN, none, none, "Too Large"))
+
+    late, failed = batch_of(200_000), []
+    async with serve_peer() as peer, streaming(peer) as client:
+        monkeypatch.setattr(_unary.UnaryCall, "_wants_stream", lambda *_: False)
+        monkeypatch.setattr(_unary.UnaryCall, "_send_alone", send)
+        stuck = [asyncio.create_task(client.call(None, batch_of(1 << 20))) for _ in range(4)]
+        await eventually(lambda: len(set(failed)) == 4)
+        with nullcontext() if is_refused else pytest.raises(UnavailableError, match="too many"):
+            assert await client.call(None, late, timeout=10 if is_refused else 0.05) is late
+        for each in stuck:
+            await cancel(each)
 
 
 async def test_retries_after_an_unknown_outcome_stay_on_a_stream():
