@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator
-from itertools import chain
+from itertools import chain, islice
 from typing import Any, Generic, Protocol, TypeVar
 
 BLOCK_KEYS = 512
@@ -43,6 +43,21 @@ class SortedKeys(Generic[Key]):
         """Returns the smallest key, or None."""
         block = self._blocks[0]
         return block[0] if block else None
+
+    def after(self, key: Key) -> Iterator[Key]:
+        """Yields the greater keys, ascending."""
+        at = bisect_right(self._bounds, key)
+        block = self._blocks[at]
+        yield from block[bisect_right(block, key) :]
+        yield from chain.from_iterable(islice(self._blocks, at + 1, None))
+
+    def before(self, key: Key) -> Iterator[Key]:
+        """Yields the smaller keys, descending."""
+        at = bisect_right(self._bounds, key)
+        block = self._blocks[at]
+        yield from reversed(block[: bisect_left(block, key)])
+        for earlier in reversed(range(at)):
+            yield from reversed(self._blocks[earlier])
 
     def add(self, key: Key) -> None:
         block = self._blocks[-1]

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator
+from itertools import islice
 
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.sorted_keys import SortedKeys
 from gaia_grpc.state.tasks.number_runs import NumberRuns
 from gaia_grpc.state.tasks.record import (
     Task,
@@ -15,30 +16,38 @@ from gaia_grpc.state.tasks.record import (
 
 
 class _NumbersByKey:
-    """Most keys have one task, and a list would cost memory."""
+    """Most keys have one task, which needs no collection. A wait's key has one in every flow."""
 
     def __init__(self) -> None:
-        self._numbers: dict[str, int | list[int]] = {}
+        self._numbers: dict[str, int | SortedKeys[int]] = {}
 
     def add(self, key: str, number: int) -> None:
         known = self._numbers.setdefault(key, number)
-        if isinstance(known, list):
-            known.append(number)
+        if not isinstance(known, int):
+            known.add(number)
         elif known != number:
-            self._numbers[key] = [known, number]
+            both = self._numbers[key] = SortedKeys()
+            both.add(known)
+            both.add(number)
 
     def remove(self, key: str, number: int) -> None:
         known = self._numbers[key]
         if isinstance(known, int):
             del self._numbers[key]
             return
-        del known[bisect_left(known, number)]
-        if len(known) == 1:
-            self._numbers[key] = known[0]
+        known.remove(number)
+        first, *others = islice(known, 2)  # `len` would visit every block
+        if not others:
+            self._numbers[key] = first
 
-    def get(self, key: str) -> Sequence[int]:
-        known = self._numbers.get(key, ())
-        return (known,) if isinstance(known, int) else known
+    def get(self, key: str, start: int, descending: bool) -> Iterable[int]:
+        known = self._numbers.get(key)
+        if known is None:
+            return ()
+        if isinstance(known, int):
+            follows = known < start if descending else known > start
+            return (known,) if follows else ()
+        return known.before(start) if descending else known.after(start)
 
 
 class TaskLookup:
@@ -94,12 +103,14 @@ class TaskLookup:
         """Returns the task of an idempotency key (principal, key), or None."""
         return self._by_key.get(key)
 
-    def numbers_with_key(self, key: str) -> tuple[Sequence[int], Sequence[int]]:
-        """Returns the roots and the children with this key, in all scopes, each ascending.
+    def numbers_with_key(
+        self, key: str, start: int = 0, *, descending: bool = False
+    ) -> tuple[Iterable[int], Iterable[int]]:
+        """Returns the roots and the children with this key that follow `start`, in all scopes.
 
         A key has at most one root for each principal and school, but a child in every flow.
         """
-        return self._roots.get(key), self._children.get(key)
+        return self._roots.get(key, start, descending), self._children.get(key, start, descending)
 
     def after(self, number: int) -> Iterator[Task]:
         """Yields the tasks with higher numbers, ascending."""

@@ -28,6 +28,9 @@ def test_sorted_keys_agree_with_a_set(monkeypatch, seed):
             expected.add(key)
         assert list(keys) == sorted(expected)
         assert (len(keys), keys.first()) == (len(expected), min(expected, default=None))
+        start = step % 62 - 1
+        assert list(keys.after(start)) == [each for each in keys if each > start]
+        assert list(keys.before(start))[::-1] == [each for each in keys if each < start]
         assert max(map(len, keys._blocks)) <= 4
         assert len(keys._blocks) <= max(len(expected), 1)
 

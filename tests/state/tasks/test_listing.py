@@ -6,6 +6,7 @@ import sys
 
 import pytest
 
+from gaia_grpc.state.base import sorted_keys
 from gaia_grpc.state.tasks import queries
 from gaia_grpc.state.tasks.number_runs import BLOCK_SIZE, _type_mark
 from gaia_grpc.state.tasks.record import CANCELLED, CLAIMED, FAILED, PENDING, task_id_of
@@ -111,6 +112,21 @@ def test_a_key_finds_its_tasks_in_all_scopes_until_they_are_removed():
         loaded = restored(whole(log.machine))
         assert not list(differences(contents_of(log.machine), contents_of(loaded)))
     assert list(log.tasks()._store._lookup._roots._numbers) == ["essay-70"]
+
+
+def test_the_children_with_one_key_are_listed_from_small_blocks(monkeypatch):
+    """A removal from one long list would move the numbers of all flows."""
+    monkeypatch.setattr(sorted_keys, "BLOCK_KEYS", 4)
+    log = Log()
+    add(log, ["flow"] * 11)
+    for flow in log.claim(log.register("worker", capacity=11), 11, task_types=["flow"]):
+        child = {"task_type": "mark", "affinity": "general", "idempotency_key": "approval"}
+        log.do(enqueue_child_tasks=log.held(flow, tasks=[child]))
+    found = listed(log, task_type="mark")
+    assert listed(log, idempotency_key="approval", page_size=3) == found
+    assert listed(log, idempotency_key="approval", page_size=3, newest_first=True) == found[::-1]
+    blocks = log.tasks()._store._lookup._children._numbers["approval"]._blocks
+    assert max(map(len, blocks)) <= 4 < len(found)
 
 
 @pytest.mark.parametrize(
