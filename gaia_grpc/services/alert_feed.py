@@ -51,6 +51,8 @@ class AlertFeed:
     def __init__(self, ingress: Ingress) -> None:
         self._ingress = ingress
         self._log = ingress.log
+        self._cluster_id = ""
+        """Read when a subscription starts, since a whole status is too costly for each page."""
         self._pages: OrderedDict[tuple[bytes, int, Origin], EventPage] = OrderedDict()
 
     async def subscribe(
@@ -80,7 +82,7 @@ class AlertFeed:
         `from_now` needs a linearizable read: this peer may lag, and would send an old alert as new.
         A given cursor may be ahead of this peer for the same reason.
         """
-        cluster_id = self._log.status().cluster_id
+        cluster_id = self._cluster_id = self._log.status().cluster_id
         if request.cluster_id and request.cluster_id != cluster_id:
             raise FailedPreconditionError(
                 f"the sequence is from another cluster; this one is {cluster_id}",
@@ -140,10 +142,9 @@ class AlertFeed:
         ).alert_events
         if cursor + 1 < found.oldest_sequence:
             raise _out_of_range(f"events after {cursor} are no longer retained", found)
-        cluster_id = self._log.status().cluster_id
         messages = [
             alert_pb2.SubscribeAlertsResponse(
-                event=event, through_sequence=event.sequence, cluster_id=cluster_id
+                event=event, through_sequence=event.sequence, cluster_id=self._cluster_id
             )
             for event in found.events
         ]
@@ -155,7 +156,7 @@ class AlertFeed:
 
     def _progress(self, cursor: int) -> alert_pb2.SubscribeAlertsResponse:
         return alert_pb2.SubscribeAlertsResponse(
-            through_sequence=cursor, cluster_id=self._log.status().cluster_id
+            through_sequence=cursor, cluster_id=self._cluster_id
         )
 
 
