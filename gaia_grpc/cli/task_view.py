@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
+import sys
+import textwrap
 from collections.abc import Sequence
 
 from gaia.common.v1.common_pb2 import Usage
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.output import (
+    ERROR_WIDTH,
     LOG_TIME,
     bytes_text,
     enum_word,
@@ -146,8 +149,13 @@ def _optional_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
 
 
 def _error_rows(task: task_pb2.Task) -> list[tuple[str, object]]:
-    """Returns a row for each line of the last error. On a terminal, the table wraps long lines."""
-    first, *others = _error_text(_last_error_type(task), task.last_error).splitlines()
+    """Returns a row for each line of the last error, with long lines wrapped."""
+    lines = _error_text(_last_error_type(task), task.last_error).splitlines()
+    if not sys.stdout.isatty():  # otherwise the table wraps them to the screen
+        # Ids and URLs stay whole, for `grep`.
+        wrapper = textwrap.TextWrapper(ERROR_WIDTH, break_long_words=False, break_on_hyphens=False)
+        lines = [part for line in lines for part in wrapper.wrap(line) or [""]]
+    first, *others = lines
     return [("last error", first), *(("", each) for each in others)]
 
 

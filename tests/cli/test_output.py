@@ -6,8 +6,10 @@ import io
 import sys
 
 import pytest
+from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.cli.output import print_table
+from gaia_grpc.cli.task_view import show_task
 
 COLUMNS = ("TASK", "STATE", "WHAT IT DOES")
 ROWS = [("t-1", "pending", "grades the essays of a whole class"), ("t-2", "failed", "-")]
@@ -61,3 +63,17 @@ def test_a_narrow_terminal_gets_paragraphs(monkeypatch: pytest.MonkeyPatch) -> N
 def test_one_very_long_cell_widens_no_other_row(capsys):
     print_table(("A", "B"), [("a", "b"), ("x" * 10_000, "y")], "none")
     assert capsys.readouterr().out.splitlines() == ["A  B", "a  b", "x" * 10_000 + "  y"]
+
+
+@pytest.mark.parametrize(("terminal", "width"), [(False, 113), (True, 70), (True, 200)])
+def test_a_long_error_of_a_task_is_wrapped_once(monkeypatch, capsys, terminal, width):
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: terminal)
+    monkeypatch.setenv("COLUMNS", str(width))
+    words = ["no-such-page", "at", "all"] * 40
+    show_task(Task(last_error=" ".join(words) + "\n\nend"), json_output=False)
+    *lines, empty, end = capsys.readouterr().out.partition("last error")[2].splitlines()
+    assert (empty, end.strip()) == ("", "end")
+    assert "".join("".join(lines).split()) == "".join(words)
+    assert all(width - 15 < len(line) <= width for line in lines[1:-1])
+    assert len(lines) > 2
+    assert terminal or " ".join(lines).split() == words
