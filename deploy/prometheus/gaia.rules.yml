@@ -36,13 +36,15 @@ groups:
           description: Check its process, then the network between the machines.
 
       - alert: GaiaPeerStoresNothing
-        expr: gaia_raft_member_storing == 0 and gaia_raft_member_reachable == 1
+        expr: >-
+          gaia_raft_member_storing == 0 and gaia_raft_member_reachable == 1
+          unless (gaia_raft_member_catching_up == 1 unless gaia_raft_member_catching_up offset 15m == 1)
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: The member {{ $labels.member }} responds, but stores no entries.
-          description: Its disk is full or hangs, or it still gets a snapshot. `gaia doctor` says which.
+          description: Its disk is full or hangs, or it is still catching up after 15 minutes. `gaia doctor` says which.
 
       - alert: GaiaPeerLags
         expr: gaia_raft_member_lag_entries > 10000
@@ -68,6 +70,14 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is full.
           description: The peer refuses writes. Free some space; a restart is not needed.
+
+      - alert: GaiaSnapshotDoesNotFit
+        expr: gaia_own_snapshot_does_not_fit == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: The snapshot of {{ $labels.instance }} does not fit on its disk.
+          description: The peer accepts writes, but its log grows, and backups from it fail. Free some space.
 
       - alert: GaiaDiskHangs
         # An idle cluster writes once a minute, so this fires within two.

@@ -20,10 +20,11 @@ from gaia_grpc.cli.connect import (
 )
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_cluster
 from gaia_grpc.cli.output import ListByDefault, counted, print_json, print_table
-from gaia_grpc.cli.status_view import describe_not_storing, find_not_storing, stores_entries
+from gaia_grpc.cli.status_view import describe_not_storing, stores_entries
 from gaia_grpc.cli.upkeep.peers import release_of
 from gaia_grpc.common.addresses import split_target
 from gaia_grpc.common.credentials import VARIABLE, find_credentials
+from gaia_grpc.common.removal_advice import advice_for_failed
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, NotFoundError, UnavailableError
 
 CHANGE_TIMEOUT_S = 60.0
@@ -169,16 +170,17 @@ def remove_peer(
         raise NotFoundError(f"no peer {node_id}; the members are {', '.join(members)}")
     voters = [each for each in status.peers if each.voter and each.node_id != node_id]
     # The leader checks this too, but not before 0.9.0, and it must come before the hint at --yes.
-    failed, left = [each for each in voters if not stores_entries(each)], len(voters)
+    # It waits for a voter that is catching up.
+    failed = [each for each in voters if not stores_entries(each) and not each.catching_up]
+    left = len(voters)
     if failed and 2 * len(failed) >= left:
         names = ", ".join(each.node_id for each in failed)
-        cause = f"the leader does not reach {names}; start"
+        are_storing = [stores_entries(each) for each in status.peers if each.voter]
+        cause = f"the leader does not reach {names}; {advice_for_failed('start', are_storing)}"
         if any(each.reachable for each in failed):
-            cause = f"no new entries are stored at {names}; repair"
-        raise ConfigError(
-            f"without {node_id} the cluster would have no majority, since {cause} or remove that "
-            "first"
-        )
+            advice = advice_for_failed("repair", are_storing)
+            cause = f"no new entries are stored at {names}; {advice}"
+        raise ConfigError(f"without {node_id} the cluster would have no majority, since {cause}")
     if left < 3 and not yes:
         raise ConfigError(
             f"{counted(left, 'voting peer')} would remain, and the cluster would survive no "
@@ -246,5 +248,5 @@ def _print_members(status: cluster_pb2.GetStatusResponse) -> None:
         ),
         "no members",
     )
-    for name in find_not_storing([status]):
-        print(describe_not_storing(name))
+    for line in describe_not_storing([status]).values():
+        print(line)

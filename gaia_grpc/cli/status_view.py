@@ -54,22 +54,32 @@ def describe_stall(answer: cluster_pb2.GetStatusResponse) -> str:
     )
 
 
+def describe_no_snapshots(name: str) -> str:
+    return (
+        f"the snapshot of {name} does not fit on its disk, so its log grows and backups from it "
+        "fail: free some space"
+    )
+
+
 def stores_entries(member: cluster_pb2.PeerStatus) -> bool:
     """Judges a member in the leader's status. Leaders before 0.9.0 tell only whom they reach."""
     return member.reachable and not member.stores_nothing
 
 
-def find_not_storing(living: Sequence[cluster_pb2.GetStatusResponse]) -> list[str]:
-    """Returns the members that respond to the leader, but store no entries."""
+def describe_not_storing(living: Sequence[cluster_pb2.GetStatusResponse]) -> dict[str, str]:
+    """Returns a line on each member that responds to the leader, but stores no entries."""
     leaders = [answer for answer in living if answer.leader_id == answer.node_id]
     members = (member for answer in leaders for member in answer.peers)
-    return sorted({each.node_id for each in members if each.reachable and each.stores_nothing})
+    found = {each.node_id: each for each in members if each.reachable and each.stores_nothing}
+    return {name: _explain_not_storing(found[name]) for name in sorted(found)}
 
 
-def describe_not_storing(name: str) -> str:
-    return (
-        f"{name} responds, but stores no entries: unless its log says that it gets a snapshot, "
-        "check its disk"
+def _explain_not_storing(member: cluster_pb2.PeerStatus) -> str:
+    if member.catching_up:
+        return f"{member.node_id} is catching up: wait for it"
+    return (  # leaders before 0.10.0 don't tell who is catching up
+        f"{member.node_id} responds, but stores no entries: unless its log says that it gets a "
+        "snapshot, check its disk"
     )
 
 

@@ -108,6 +108,12 @@ def test_a_peer_that_stores_nothing_is_a_fault():
     assert "start" not in found["peers"]
     assert found["disk of n2"].startswith("a write has not finished for 14 s")
     assert "found no space" in faults(answer(disk_full=True))["disk of n1"]
+    assert "does not fit" in faults(answer(own_snapshot_does_not_fit=True))["disk of n1"]
+
+
+def test_a_peer_that_is_catching_up_needs_only_time():
+    behind = {"node_id": "n2", "reachable": True, "stores_nothing": True, "catching_up": True}
+    assert faults(answer(peers=[behind]), answer("n2"))["peers"] == "n2 is catching up: wait for it"
 
 
 @pytest.mark.parametrize(

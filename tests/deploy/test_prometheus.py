@@ -45,8 +45,9 @@ def pages(success, days_left):
     }
 
 
-def member(reachable, storing):
+def member(reachable, storing, catching_up="0+0x130"):
     return peer(NORTH) | {
+        f'gaia_raft_member_catching_up{{{NORTH},member="n3"}}': catching_up,
         f'gaia_raft_member_reachable{{{NORTH},member="n3"}}': reachable,
         f'gaia_raft_member_storing{{{NORTH},member="n3"}}': storing,
     }
@@ -107,6 +108,17 @@ CASES = {
         ["GaiaInternalErrors gaia-north"],
     ),
     "a member stores nothing": (member(ALWAYS, FALLS), 3, ["GaiaPeerStoresNothing gaia-north"]),
+    "a member is catching up": (member(ALWAYS, FALLS, "0 0 1+0x130"), 16, []),
+    "it takes too long": (
+        member(ALWAYS, FALLS, "0 0 1+0x130"),
+        19,
+        ["GaiaPeerStoresNothing gaia-north"],
+    ),
+    "a snapshot does not fit": (
+        peer(NORTH) | {f"gaia_own_snapshot_does_not_fit{{{NORTH}}}": "0 0 1"},
+        2,
+        ["GaiaSnapshotDoesNotFit gaia-north"],
+    ),
     "a lost member gives one alert": (member(FALLS, FALLS), 3, ["GaiaPeerUnreachable gaia-north"]),
     "a disk hangs, and the first write comes after a minute": (
         peer(NORTH) | {f"gaia_log_write_stalled_seconds{{{NORTH}}}": "0 0 60"},

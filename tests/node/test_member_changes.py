@@ -11,6 +11,7 @@ from structlog.testing import capture_logs
 from gaia_grpc.errors import ConfigurationRefusedError, UnavailableError
 from gaia_grpc.node.members.reconfiguration import Promoter
 from tests.support.loop_errors import collect_loop_errors
+from tests.support.memory_transport import MemoryTransport
 from tests.support.virtual_cluster import STALL_S, pass_time, time_until, virtual_cluster
 from tests.support.virtual_time import in_virtual_time
 
@@ -28,9 +29,21 @@ async def add_learner(cluster, name):
 
 
 @contextmanager
-def refused_for(names):
-    with pytest.raises(ConfigurationRefusedError, match=f"stored at {names};"):
+def refused_with(text):
+    with pytest.raises(ConfigurationRefusedError, match=text):
         yield
+
+
+def refused_for(names):
+    return refused_with(f"stored at {names}; repair")
+
+
+@pytest.fixture
+def receivers(monkeypatch):
+    """The members whose snapshots advance."""
+    names = set()
+    monkeypatch.setattr(MemoryTransport, "is_snapshot_advancing", lambda _, name: name in names)
+    return names
 
 
 @in_virtual_time
@@ -108,7 +121,10 @@ async def test_a_removal_waits_for_a_slow_voter_beside_a_lost_one(tmp_path):
         assert await cluster.remove("n2") == ["n1", "n3", "n4", "n5"]
 
 
-@pytest.mark.parametrize(("timeout_s", "named"), [(60, "n4"), (1, "n3, n4")])
+@pytest.mark.parametrize(
+    ("timeout_s", "named"),
+    [(60, "stored at n4; repair"), (1, "reached n3, .* stored at n4; try again when n3 has")],
+)
 @in_virtual_time
 async def test_a_refusal_comes_in_time_and_names_a_slow_voter_only_at_the_deadline(
     tmp_path, timeout_s, named
@@ -121,7 +137,7 @@ async def test_a_refusal_comes_in_time_and_names_a_slow_voter_only_at_the_deadli
             await cluster.remove("n3")
         removing = asyncio.create_task(cluster.remove("n2", timeout_s))
         assert await time_until(removing.done) < min(timeout_s, 2.5)
-        with refused_for(named):
+        with refused_with(named):
             await removing
 
 
@@ -139,8 +155,76 @@ async def test_a_refusal_does_not_name_a_voter_that_is_only_slow(tmp_path):
 async def test_the_leaders_own_disk_must_prove_itself_too(tmp_path):
     async with virtual_cluster(tmp_path, disk_stall_ms=5_000) as cluster:
         cluster.hang("n1")
-        with refused_for("n1"):
+        with refused_with("not reached n1; try again"):
             await cluster.remove("n2", timeout_s=1)
+
+
+@pytest.mark.parametrize(
+    ("size", "removed", "advice"),
+    [
+        (3, "n1", "n2, n3; repair that first"),
+        (3, "n2", "n3; repair that first"),
+        (3, "n3", "n2; repair that first"),
+        (4, "n4", "n2, n3; repair or remove that first"),
+    ],
+)
+@in_virtual_time
+async def test_a_refusal_offers_only_a_removal_that_succeeds(tmp_path, size, removed, advice):
+    async with virtual_cluster(tmp_path, size) as cluster:
+        await cluster.crash("n3")
+        cluster.hang("n2")
+        with refused_with(advice):
+            await cluster.remove(removed)
+        if "or remove" in advice:
+            assert await cluster.remove("n3") == ["n1", "n2", "n4"]
+
+
+@in_virtual_time
+async def test_a_short_removal_names_a_failed_voter_as_failed(tmp_path):
+    async with virtual_cluster(tmp_path) as cluster:
+        cluster.hang("n3")
+        with refused_for("n3"):
+            await cluster.remove("n2", timeout_s=1)
+
+
+@in_virtual_time
+async def test_a_removal_waits_for_a_voter_that_gets_and_installs_a_snapshot(tmp_path, receivers):
+    async with virtual_cluster(tmp_path) as cluster:
+        cluster.hang("n3")
+        receivers.add("n3")
+        with refused_with("not reached n3; try again when n3 has caught up$"):
+            await cluster.remove("n2", timeout_s=3)
+        removing = asyncio.create_task(cluster.remove("n2"))
+        await pass_time(2.5)
+        receivers.clear()
+        await pass_time(4 * STALL_S)
+        assert cluster.catching_up() == cluster.not_storing() == ["n3"]
+        cluster.hang()
+        assert await removing == ["n1", "n3"]
+        assert cluster.catching_up() == []
+
+
+@pytest.mark.parametrize("cause", ["snapshot", "return"])
+@in_virtual_time
+async def test_a_member_that_is_catching_up_has_failed_if_it_then_stores_nothing(
+    tmp_path, receivers, cause
+):
+    async with virtual_cluster(tmp_path) as cluster:
+        cluster.hang("n3")
+        await cluster.write()
+        if cause == "snapshot":
+            receivers.add("n3")
+            await pass_time(1)
+            receivers.clear()
+        else:
+            cluster.network.cut("n1", "n3")
+            await pass_time(0.2)
+            assert (cluster.not_storing(), cluster.catching_up()) == (["n3"], [])
+            cluster.network.heal()
+            await time_until(cluster.catching_up)
+        allowed_s = await time_until(lambda: not cluster.catching_up())
+        assert allowed_s == pytest.approx(5 * STALL_S, abs=0.2)
+        assert cluster.not_storing() == ["n3"]
 
 
 @in_virtual_time

@@ -47,6 +47,16 @@ async def test_the_status_is_that_of_the_peer(peer: ServedPeer) -> None:
 
 
 @pytest.mark.twin_only
+async def test_the_status_names_who_is_catching_up_and_a_snapshot_that_does_not_fit(peer):
+    first, second, third = peer.node.status().members
+    members = first, second, replace(third, catching_up=True)
+    peer.node.set_status(members=members, own_snapshot_does_not_fit=True)
+    status = await get_status(peer)
+    assert [each.catching_up for each in status.peers] == [False, False, True]
+    assert (status.own_snapshot_does_not_fit, status.disk_full) == (True, False)
+
+
+@pytest.mark.twin_only
 async def test_the_status_names_a_stalled_write_and_each_member_that_stores_nothing(peer):
     first, second, third = peer.node.status().members
     members = first, replace(second, stores_nothing=True), replace(third, reachable=False)

@@ -47,6 +47,16 @@ async def test_a_handover_that_fails_says_so(peer: ServedPeer) -> None:
     assert failure.code is grpc.StatusCode.UNAVAILABLE
 
 
+@pytest.mark.parametrize(
+    ("reason", "code"), [("STORAGE_FULL", "RESOURCE_EXHAUSTED"), ("NO_QUORUM", "UNAVAILABLE")]
+)
+async def test_a_failed_snapshot_has_the_code_of_its_reason(peer, reason, code):
+    peer.control.error = UnavailableError("the snapshot was given up", reason=reason)
+    request = cluster_pb2.TakeSnapshotRequest()
+    failure = await failure_of(peer.cluster.TakeSnapshot(request, timeout=TIMEOUT_S))
+    assert (failure.code.name, failure.reason) == (code, reason)
+
+
 async def test_a_peer_is_added_and_removed(peer: ServedPeer) -> None:
     added = await peer.cluster.AddPeer(
         cluster_pb2.AddPeerRequest(node_id="n4", peer_address="127.0.0.1:6004"), timeout=TIMEOUT_S

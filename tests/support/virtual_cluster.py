@@ -134,14 +134,18 @@ class VirtualCluster(LocalCluster):
     def not_storing(self) -> list[str]:
         return self.members(lambda each: each.stores_nothing)
 
+    def catching_up(self) -> list[str]:
+        return self.members(lambda each: each.catching_up)
+
 
 @asynccontextmanager
 async def virtual_cluster(
-    root: Path, size: int = 3, **storage: Any
+    root: Path, size: int = 3, consensus: dict[str, int] | None = None, **storage: Any
 ) -> AsyncIterator[VirtualCluster]:
     """Runs a cluster in which all peers have applied the same entries."""
     config = StorageConfig(**{"disk_stall_ms": round(1000 * STALL_S), **storage})
     cluster = VirtualCluster(root, size, config)
+    cluster.consensus = replace(cluster.consensus, **consensus or {})
     with (
         patch.object(engine, "LogWriter", partial(LoopWriter, cluster)),
         patch.object(driver, "DiskThread", ImmediateDisk),

@@ -45,6 +45,14 @@ VERDICT = """async (isWritable) => {
     return bad + rest;
 }"""
 
+VERDICT_ON_N2 = """async ([writable, seenByLeader, own]) => {
+    const { judge, readPeers } = await import("/static/cluster/verdict.js");
+    const members = [{ nodeId: "n1" }, { nodeId: "n2", ...seenByLeader }];
+    const a = { nodeId: "n1", leaderId: "n1", writable, peers: members };
+    const { bad, rest } = judge(readPeers({ peers: { a, b: { nodeId: "n2", ...own } } }));
+    return [bad ?? "", rest];
+}"""
+
 KEEP_MESSAGES = """() => {
     const start = window.setTimeout;
     window.setTimeout = (call, ms, ...rest) => start(call, ms === 5000 ? 300000 : ms, ...rest);
@@ -417,6 +425,16 @@ async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> Non
         assert await page.evaluate(VERDICT, True) == "n3 can\u2019t save, work goes on"
         stopped = "n2 and n3 can\u2019t save, nothing can be saved"
         assert await page.evaluate(VERDICT, False) == stopped
+        behind = {"storesNothing": True, "catchingUp": True}
+        full = {"peers": [{"nodeId": "n2", "storesNothing": True}]}
+        no_space = {"ownSnapshotDoesNotFit": True}
+        for case, title in [
+            ([True, behind, {}], ["", "n2 is catching up, work goes on"]),
+            ([False, behind, {}], ["", "n2 is catching up, nothing can be saved yet"]),
+            ([True, behind, full], ["n2 can\u2019t save", ", work goes on"]),
+            ([True, {}, no_space], ["The snapshot of n2 does not fit", ", work goes on"]),
+        ]:
+            assert await page.evaluate(VERDICT_ON_N2, case) == title
 
 
 async def test_a_lost_peer_is_the_first_thing_to_read(site: Site) -> None:

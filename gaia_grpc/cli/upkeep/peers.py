@@ -10,10 +10,10 @@ from gaia.cluster.v1 import cluster_pb2
 from gaia_grpc.cli.clock import length_text, troubles
 from gaia_grpc.cli.connect import NO_HEALTHY_PEER
 from gaia_grpc.cli.status_view import (
+    describe_no_snapshots,
     describe_not_storing,
     describe_stall,
     describe_unreachable,
-    find_not_storing,
     find_unreachable,
     own_problem,
 )
@@ -142,7 +142,7 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
         return Finding("peers", False, "; ".join((*problems, *routes)))
     if moved := _find_moved(living):
         return Finding("peers", False, "; ".join((_describe_moves(moved), *routes)))
-    not_storing = [describe_not_storing(name) for name in find_not_storing(living)]
+    not_storing = list(describe_not_storing(living).values())
     if not_storing:
         not_storing += [f"{address} does not answer: start it" for address in silent]
         return Finding("peers", False, "; ".join((*stuck, *not_storing, *routes)))
@@ -331,6 +331,8 @@ def _check_disk(answer: cluster_pb2.GetStatusResponse) -> Finding:
         return Finding(subject, False, describe_stall(answer))
     if answer.disk_full:  # a quota or a large snapshot, if much is free
         return Finding(subject, False, f"{free}, but a write found no space: free some space")
+    if answer.own_snapshot_does_not_fit:
+        return Finding(subject, False, f"{free}, but {describe_no_snapshots(answer.node_id)}")
     if resources.free_disk_bytes < max(LEAST_FREE_BYTES, 2 * resources.data_bytes):
         text = f"{free} for {resources.data_bytes / 1e9:,.1f} GB of data: free some space"
         return Finding(subject, False, text)

@@ -94,6 +94,8 @@ class Snapshots:
         self.stats = SnapshotStats()
         self.latest: SnapshotSummary | None = None
         """The newest snapshot that this peer has taken, restored or installed."""
+        self.does_not_fit = False
+        """Whether the last snapshot found no space on this peer's disk. Writes are not refused."""
         self._shared_index = 0
         """Index of the newest snapshot of another peer that serves this one as well."""
         self._engine = engine
@@ -104,7 +106,8 @@ class Snapshots:
         self._tick_ms = tick_ms
         self._pause_ticks = 0
         self._late_text_wait_ms = _LATE_TEXT_DELAY_MS
-        self._refusal = ""
+        self._refusal: tuple[str, str | None] = "", None
+        """Message and reason of the last failure."""
         self._ticked = asyncio.Event()
         self._counted_bytes = 0
         self._rota = Rota()
@@ -144,7 +147,7 @@ class Snapshots:
             # The entries that this snapshot covers still count, unlike their bytes.
             self._pacing.on_tick(max(unsaved[0] - patience, unsaved[1]), self._tick_ms)
             return
-        is_due = has_turn or max(unsaved) >= patience
+        is_due = has_turn or max(unsaved) >= patience or self.does_not_fit
         if is_due and not self._pause_ticks and not applier.restoring:
             self._begin(gently=True)
 
@@ -179,11 +182,10 @@ class Snapshots:
                     making = self._making or self._begin()
                     self._pacing.is_awaited = True
                     await asyncio.wait((making,))
-                    if making.cancelled() or making.result() is None:
-                        why = "the state was replaced" if making.cancelled() else self._refusal
-                        raise UnavailableError(
-                            f"the snapshot was given up: {why}", retry_after_ms=1_000
-                        )
+                    if making.cancelled():
+                        raise _given_up("the state was replaced")
+                    if making.result() is None:
+                        raise _given_up(*self._refusal)
                 return self.latest
         except TimeoutError:
             raise UnavailableError("the snapshot was not complete in time") from None
@@ -198,6 +200,7 @@ class Snapshots:
         """Notes that a snapshot has become the state; gives up the one of the old state."""
         self.give_up()
         self.latest = summary
+        self.does_not_fit = False
         self._log_start.clean(self._engine.applier.machine.deletion_index)
         self._counted_bytes = self._engine.applier.stats.size_bytes
 
@@ -245,6 +248,7 @@ class Snapshots:
     ) -> SnapshotSummary | None:
         """Returns None if there is no space for the snapshot; a later one is tried then."""
         writer: SnapshotWriter | None = None
+        summary: SnapshotSummary | None = None
         started_s = time.monotonic()
         try:
             state_hash = encoder.state_hash
@@ -255,13 +259,17 @@ class Snapshots:
                 await self._ticked.wait()
             info = await self._disk.run(writer.commit)
             writer = None
+            self.does_not_fit = False
             summary = SnapshotSummary(
                 meta.index, meta.term, info.size_bytes, info.sha256, state_hash
             )
             first_index = await self._log_start.shorten(summary, meta, deletion_index)
         except (StorageFullError, UnavailableError) as error:
             log.warning("snapshot_given_up", message=error.message)
-            self._refusal = error.message
+            is_full = isinstance(error, StorageFullError)
+            self._refusal = error.message, error.instance_reason if is_full else None
+            # Once the file is complete, only an external stream can lack space.
+            self.does_not_fit = is_full and summary is None
             self._pause_ticks = _FULL_PAUSE_MS // self._tick_ms
             return None
         finally:
@@ -310,3 +318,9 @@ class Snapshots:
             paused_s = time.monotonic() - pause_began_s
         # The writer has hashed the records in its thread, so the loop need not.
         await self._disk.run(partial(writer.write, encoder.trailer(writer.sha256)))
+
+
+def _given_up(why: str, reason: str | None = None) -> UnavailableError:
+    return UnavailableError(
+        f"the snapshot was given up: {why}", retry_after_ms=1_000, reason=reason
+    )

@@ -87,14 +87,20 @@ def _of_status(status: NodeStatus) -> Iterator[Metric]:
         lag = _labelled("gaia_raft_member_lag_entries", "Entries that a member lacks", "member")
         reachable = _labelled("gaia_raft_member_reachable", "1 if a member answers", "member")
         storing = _labelled("gaia_raft_member_storing", "1 if a member stores entries", "member")
+        text = "1 while a member gets a snapshot, or has just returned"
+        catching_up = _labelled("gaia_raft_member_catching_up", text, "member")
         for member in status.members:
             missing = max(status.last_log_index - member.match_index, 0)
             lag.add_metric([member.node_id], missing)
             reachable.add_metric([member.node_id], member.reachable)
             storing.add_metric([member.node_id], not member.stores_nothing)
+            catching_up.add_metric([member.node_id], member.catching_up)
         yield lag
         yield reachable
         yield storing
+        yield catching_up
+    text = "1 if this peer's last snapshot found no space"
+    yield _gauge("gaia_own_snapshot_does_not_fit", text, status.own_snapshot_does_not_fit)
     text = "Age of a write to the log that hangs; otherwise 0"
     yield _gauge("gaia_log_write_stalled_seconds", text, status.stalled_write_ms / 1000)
     if status.resources is not None:
@@ -107,7 +113,8 @@ def _of_status(status: NodeStatus) -> Iterator[Metric]:
 
 def _of_log(times: LogTimes) -> Iterator[Metric]:
     yield _counter("gaia_raft_leader_changes", "New leaders that this peer saw", times.leaders)
-    yield _gauge("gaia_disk_full", "1 if the log or a snapshot found no space", times.disk_full)
+    text = "1 if the log or the leader's snapshot found no space"
+    yield _gauge("gaia_disk_full", text, times.disk_full)
     for name, text, histogram in (
         ("gaia_log_write_seconds", "Time of a write to the log, fsync included", times.writes),
         ("gaia_snapshot_seconds", "Time to take a snapshot", times.snapshots),

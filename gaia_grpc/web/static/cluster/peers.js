@@ -7,8 +7,9 @@ const outcome = signal("");
 
 export function Peers({ socket, found, areReplicas }) {
   const isWhole = found.every((each) => each.status && !each.storesNothing) && found.length > 1;
-  const roleOf = ({ status, leads, voter, storesNothing }) => {
+  const roleOf = ({ status, leads, voter, storesNothing, isCatchingUp }) => {
     if (areReplicas) return status.writable ? words.saves : html`<span class="bad">${words.savesNothing}</span>`;
+    if (isCatchingUp) return words.catchesUp;
     if (storesNothing) return html`<span class="bad">${words.cannotSave}</span>`;
     return leads ? words.leads : voter === false ? words.learns : words.follows;
   };
@@ -26,9 +27,9 @@ export function Peers({ socket, found, areReplicas }) {
       <thead><tr><th>${words.peer}</th><th>${words.role}</th><th class="n">${words.behind}</th><th class="n">${words.data}</th></tr></thead>
       <tbody>
         ${found.map(
-          ({ nodeId, leads, status, behind, voter, storesNothing }) => html`<tr key=${nodeId}>
+          ({ nodeId, leads, status, behind, voter, storesNothing, isCatchingUp }) => html`<tr key=${nodeId}>
               <th>${nodeId}</th>
-              <td>${status ? roleOf({ status, leads, voter, storesNothing }) : html`<span class="bad">${words.isGone}</span>`}</td>
+              <td>${status ? roleOf({ status, leads, voter, storesNothing, isCatchingUp }) : html`<span class="bad">${words.isGone}</span>`}</td>
               <td class="n">${behind === null ? "–" : words.count(behind)}</td>
               <td class="n">${sameData(status?.same_data)}</td>
             </tr>

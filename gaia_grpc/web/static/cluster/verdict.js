@@ -21,8 +21,10 @@ export function readPeers({ peers }) {
     const status = living.find((each) => each.nodeId === nodeId);
     const behind = status ? Math.max(newest - Number(status.appliedIndex ?? 0), 0) : null;
     // The leader knows this of all members, and without one each peer knows it of itself.
-    const storesNothing = [leader, status].some((each) => each?.peers?.some((member) => member.nodeId === nodeId && member.storesNothing));
-    return { nodeId, clientAddress, voter, status, behind, storesNothing, leads: leader?.nodeId === nodeId };
+    const reports = [leader, status].flatMap((each) => each?.peers ?? []).filter((member) => member.nodeId === nodeId && member.storesNothing);
+    const storesNothing = reports.length > 0;
+    const isCatchingUp = storesNothing && reports.every((member) => member.catchingUp);
+    return { nodeId, clientAddress, voter, status, behind, storesNothing, isCatchingUp, leads: leader?.nodeId === nodeId };
   });
   const care = (peer) => (peer.status ? (peer.status.same_data === false || peer.storesNothing ? 1 : peer.leads ? 2 : 3) : 0);
   found.sort((a, b) => care(a) - care(b));
@@ -38,16 +40,23 @@ export function judge({ found, living, leader, areReplicas }) {
   const majority = areReplicas ? 1 : Math.floor(found.length / 2) + 1;
   const names = gone.map((each) => each.nodeId);
   if (found.length - gone.length < majority) return words.noMajority(names, found.length, majority);
-  const notStoring = found.filter((each) => each.status && each.storesNothing).map((each) => each.nodeId);
-  if (!areReplicas && !leader?.writable) return notStoring.length ? words.storesNothing(notStoring, true) : words.noLeader;
+  const notStoring = found.filter((each) => each.status && each.storesNothing && !each.isCatchingUp).map((each) => each.nodeId);
+  const catchingUp = found.filter((each) => each.status && each.isCatchingUp).map((each) => each.nodeId);
+  if (!areReplicas && !leader?.writable) {
+    if (notStoring.length) return words.storesNothing(notStoring, true);
+    return catchingUp.length ? words.catchingUp(catchingUp, true) : words.noLeader;
+  }
   const other = found.find((each) => each.status?.same_data === false);
   if (other) return areReplicas ? words.replicasDiffer : words.otherData(other.nodeId);
   const cutOff = found.filter(({ status }) => areReplicas && status && !status.writable).map((each) => each.nodeId);
   if (cutOff.length) return words.cutOff(cutOff, cutOff.length + gone.length === found.length);
   if (names.length) return words.gone(names, found.length - names.length === majority);
   if (notStoring.length) return words.storesNothing(notStoring, false);
+  const noSnapshots = found.find((each) => each.status?.ownSnapshotDoesNotFit);
+  if (noSnapshots) return words.snapshotDoesNotFit(noSnapshots.nodeId);
   const full = found.find(isFull);
   if (full) return words.fullDisk(full.nodeId, full.status.resources.freeDiskBytes);
+  if (catchingUp.length) return words.catchingUp(catchingUp, false);
   return areReplicas ? words.replicasWell(found.length) : words.well(found.length, leader.nodeId);
 }
 

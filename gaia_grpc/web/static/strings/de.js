@@ -425,6 +425,15 @@ export const cluster = {
     text: "Eine Platte ist voll oder hängt, oder ein Peer empfängt noch einen Snapshot. Dieser Befehl nennt die Ursache und was zu tun ist.",
     command: "gaia doctor",
   }),
+  catchingUp: (names, isStopped) => ({
+    rest: `${and(names)} ${pick(names.length, "holt", "holen")} auf` + (isStopped ? ", noch kann nichts gespeichert werden" : ", der Betrieb geht weiter"),
+    text: "Ein Peer, der gefehlt hat, erhält zuerst die verpassten Daten. Warten Sie darauf.",
+  }),
+  snapshotDoesNotFit: (name) => ({
+    bad: `Für den Snapshot von ${name} fehlt der Platz`,
+    rest: ", der Betrieb geht weiter",
+    text: "Der Peer speichert weiter, aber sein Log wächst, und Backups von ihm schlagen fehl. Schaffen Sie Platz auf seinem Rechner.",
+  }),
   fullDisk: (name, free) => ({
     bad: `Die Platte von ${name} ist fast voll`,
     rest: "",
@@ -533,6 +542,7 @@ export const cluster = {
   saves: "Replikat",
   savesNothing: "Replikat, kann nicht speichern",
   cannotSave: "kann nicht speichern",
+  catchesUp: "holt auf",
   follows: "Follower",
   learns: "Learner",
   isGone: "ausgefallen",

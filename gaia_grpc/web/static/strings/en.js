@@ -439,6 +439,15 @@ export const cluster = {
     text: "A disk is full or hangs, or a peer still gets a snapshot. This command says which, and what to do.",
     command: "gaia doctor",
   }),
+  catchingUp: (names, isStopped) => ({
+    rest: `${and(names)} ${pick(names.length, "is", "are")} catching up` + (isStopped ? ", nothing can be saved yet" : ", work goes on"),
+    text: "A peer that was away first gets the data that it has missed. Wait for it.",
+  }),
+  snapshotDoesNotFit: (name) => ({
+    bad: `The snapshot of ${name} does not fit`,
+    rest: ", work goes on",
+    text: "The peer goes on saving, but its log grows, and backups from it fail. Make room on its machine.",
+  }),
   fullDisk: (name, free) => ({
     bad: `The disk of ${name} is nearly full`,
     rest: "",
@@ -548,6 +557,7 @@ export const cluster = {
   saves: "replica",
   savesNothing: "replica, can’t save",
   cannotSave: "can’t save",
+  catchesUp: "catching up",
   follows: "follower",
   learns: "learner",
   isGone: "gone",

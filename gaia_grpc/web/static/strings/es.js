@@ -426,6 +426,15 @@ export const cluster = {
     text: "Un disco está lleno o no responde, o un nodo aún recibe una instantánea. Este comando indica la causa y qué hacer.",
     command: "gaia doctor",
   }),
+  catchingUp: (names, isStopped) => ({
+    rest: `${and(names)} se ${pick(names.length, "está", "están")} poniendo al día` + (isStopped ? ", aún no se puede guardar nada" : ", el trabajo continúa"),
+    text: "Un nodo que estuvo ausente recibe primero los datos que le faltan. Espera a que termine.",
+  }),
+  snapshotDoesNotFit: (name) => ({
+    bad: `La instantánea de ${name} no cabe`,
+    rest: ", el trabajo continúa",
+    text: "El nodo sigue guardando, pero su registro crece y sus copias de seguridad fallan. Libera espacio en su máquina.",
+  }),
   fullDisk: (name, free) => ({
     bad: `El disco de ${name} está casi lleno`,
     rest: "",
@@ -534,6 +543,7 @@ export const cluster = {
   saves: "réplica",
   savesNothing: "réplica, no puede guardar",
   cannotSave: "no puede guardar",
+  catchesUp: "poniéndose al día",
   follows: "seguidor",
   learns: "poniéndose al día",
   isGone: "caído",

@@ -201,14 +201,15 @@ class ClusterServiceServicer(object):
 
     def RemovePeer(self, request, context):
         """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
-        entries; the message names the peers to repair or remove first.
+        entries; the message names the peers to repair, remove or wait for.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def TakeSnapshot(self, request, context):
-        """TakeSnapshot makes the answering peer write a snapshot now.
+        """TakeSnapshot makes the answering peer write a snapshot now. RESOURCE_EXHAUSTED (STORAGE_FULL) if
+        it does not fit.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -73,10 +73,12 @@ class ClusterServiceStub:
     """
     RemovePeer: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.RemovePeerRequest, _cluster_pb2.RemovePeerResponse]
     """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
-    entries; the message names the peers to repair or remove first.
+    entries; the message names the peers to repair, remove or wait for.
     """
     TakeSnapshot: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.TakeSnapshotRequest, _cluster_pb2.TakeSnapshotResponse]
-    """TakeSnapshot makes the answering peer write a snapshot now."""
+    """TakeSnapshot makes the answering peer write a snapshot now. RESOURCE_EXHAUSTED (STORAGE_FULL) if
+    it does not fit.
+    """
     DownloadSnapshot: _grpc.UnaryStreamMultiCallable[_cluster_pb2.DownloadSnapshotRequest, _cluster_pb2.DownloadSnapshotResponse]
     """DownloadSnapshot sends the newest snapshot file of the answering peer, as a backup."""
     ReportBackup: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.ReportBackupRequest, _cluster_pb2.ReportBackupResponse]
@@ -129,10 +131,12 @@ class ClusterServiceAsyncStub(ClusterServiceStub):
     """
     RemovePeer: _aio.UnaryUnaryMultiCallable[_cluster_pb2.RemovePeerRequest, _cluster_pb2.RemovePeerResponse]  # type: ignore[assignment]
     """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
-    entries; the message names the peers to repair or remove first.
+    entries; the message names the peers to repair, remove or wait for.
     """
     TakeSnapshot: _aio.UnaryUnaryMultiCallable[_cluster_pb2.TakeSnapshotRequest, _cluster_pb2.TakeSnapshotResponse]  # type: ignore[assignment]
-    """TakeSnapshot makes the answering peer write a snapshot now."""
+    """TakeSnapshot makes the answering peer write a snapshot now. RESOURCE_EXHAUSTED (STORAGE_FULL) if
+    it does not fit.
+    """
     DownloadSnapshot: _aio.UnaryStreamMultiCallable[_cluster_pb2.DownloadSnapshotRequest, _cluster_pb2.DownloadSnapshotResponse]  # type: ignore[assignment]
     """DownloadSnapshot sends the newest snapshot file of the answering peer, as a backup."""
     ReportBackup: _aio.UnaryUnaryMultiCallable[_cluster_pb2.ReportBackupRequest, _cluster_pb2.ReportBackupResponse]  # type: ignore[assignment]
@@ -237,7 +241,7 @@ class ClusterServiceServicer:
         context: _ServicerContext,
     ) -> _typing.Union[_cluster_pb2.RemovePeerResponse, _abc.Awaitable[_cluster_pb2.RemovePeerResponse]]:
         """RemovePeer removes a peer. FAILED_PRECONDITION if no majority of the remaining voters stores
-        entries; the message names the peers to repair or remove first.
+        entries; the message names the peers to repair, remove or wait for.
         """
 
     def TakeSnapshot(
@@ -245,7 +249,9 @@ class ClusterServiceServicer:
         request: _cluster_pb2.TakeSnapshotRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_cluster_pb2.TakeSnapshotResponse, _abc.Awaitable[_cluster_pb2.TakeSnapshotResponse]]:
-        """TakeSnapshot makes the answering peer write a snapshot now."""
+        """TakeSnapshot makes the answering peer write a snapshot now. RESOURCE_EXHAUSTED (STORAGE_FULL) if
+        it does not fit.
+        """
 
     def DownloadSnapshot(
         self,

@@ -90,7 +90,10 @@ async def majority_needs_a_snapshot(user):
         await until(lambda: offsets)
         for each in lost:
             each.crash(cuts_power=False)
-        await user.at(leader, "AcquireLock", 30, name=user.name, holder="a")
+        locking = user.at(leader, "AcquireLock", 30, name=user.name, holder="a")
+        await asyncio.sleep(3)
+        same([each.node_id for each in leader.status().members if each.catching_up], [peer.name])
+        await locking
     has(leader.status(), term=term, leader_id=leader.name)
     for each in lost:
         each.boot()
