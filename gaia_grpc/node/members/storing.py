@@ -58,7 +58,7 @@ class Storing:
 
     def is_catching_up(self, node_id: NodeId) -> bool:
         """Returns whether the member stores nothing as it gets a snapshot, or has just returned."""
-        has_time = node_id in self._due_ticks or self._is_snapshot_advancing(node_id)
+        has_time = node_id in self._due_ticks
         return has_time and self._is_reachable(node_id) and self.stores_nothing(node_id)
 
     def stores_nothing(self, node_id: NodeId) -> bool:
