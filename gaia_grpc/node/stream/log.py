@@ -172,6 +172,7 @@ class StreamLog:
             writable=self._is_ready and upkeep is not None and upkeep.replica.writable,
             members=() if upkeep is None else upkeep.presence.members(),
             snapshot_index=0 if upkeep is None else upkeep.snapshots.newest_index,
+            own_snapshot_does_not_fit=upkeep is not None and upkeep.snapshots.does_not_fit,
             feature_level=1 if machine is None else machine.feature_level,
             resources=None if upkeep is None else upkeep.resources.latest,
             wall_ms=self._clock.wall_ms(),
