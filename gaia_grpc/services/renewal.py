@@ -27,7 +27,7 @@ from gaia_grpc.services.listing import read_page
 from gaia_grpc.services.open_call import AwaitedCall, OpenCall
 from gaia_grpc.services.port.deadlines import Context, log_timeout_s
 from gaia_grpc.services.settings_cache import SettingsCache
-from gaia_grpc.services.tasks import MICRO
+from gaia_grpc.services.task_commands import MICRO
 
 
 def check_heartbeat(request: session_pb2.HeartbeatRequest) -> Iterator[FieldViolation]:

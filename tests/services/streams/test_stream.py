@@ -17,7 +17,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client import Client
 from gaia_grpc.client._failover import _link, _methods, _stream
 from gaia_grpc.errors import UnauthenticatedError, UnavailableError
-from gaia_grpc.services import tasks as task_service
+from gaia_grpc.services import task_commands
 from gaia_grpc.services.batches import stream as served_stream
 from gaia_grpc.services.batches.outbox import Outbox
 from gaia_grpc.services.batches.stream import CallStream
@@ -213,9 +213,9 @@ async def test_a_malformed_call_fails_alone_and_a_malformed_message_ends_the_str
 async def test_a_bug_in_one_call_leaves_no_call_without_an_answer(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    spec = task_service.task_spec
+    spec = task_commands.task_spec
     monkeypatch.setattr(
-        task_service,
+        task_commands,
         "task_spec",
         lambda each, new: 1 / 0 if each.task_type == "bug" else spec(each, new),
     )
