@@ -7,7 +7,8 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, step
-from gaia_grpc.client import Release, Worker, attempts, current_job, held_claim, session_keeper
+from gaia_grpc.client import Release, Worker, current_job, held_claim, session_keeper
+from gaia_grpc.client._worker import _reports
 from gaia_grpc.client.rpc_errors import PROXY_ERROR
 from gaia_grpc.errors import OutcomeUnknownError
 from tests.client.fake_peer import refuse
@@ -33,10 +34,10 @@ async def worker(peers, connect, queue):
 @pytest.fixture
 def short_calls(monkeypatch):
     """A call that times out on a busy machine is retried."""
-    for module, timeout in ((attempts, "OUTCOME_TIMEOUT_S"), (held_claim, "OUTPUT_TIMEOUT_S")):
+    for module, timeout in ((_reports, "OUTCOME_TIMEOUT_S"), (held_claim, "OUTPUT_TIMEOUT_S")):
         monkeypatch.setattr(module, timeout, 0.3)
         monkeypatch.setattr(module, "CONFIRM_S", 0.3)
-    monkeypatch.setattr(attempts, "REPORT_PAUSE_S", 0)
+    monkeypatch.setattr(_reports, "REPORT_PAUSE_S", 0)
     monkeypatch.setattr(held_claim, "RETRY_S", 0)
 
 
@@ -122,7 +123,7 @@ async def test_the_slot_is_freed_if_the_failure_is_refused_too(worker, queue, ca
 
 
 async def test_a_refused_result_keeps_its_claim_until_a_cancellation(worker, queue, monkeypatch):
-    monkeypatch.setattr(attempts, "OUTCOME_TIMEOUT_S", 2 * PATIENCE_S)
+    monkeypatch.setattr(_reports, "OUTCOME_TIMEOUT_S", 2 * PATIENCE_S)
     worker.task("grade")(lambda job: b"large")
     block(queue, "CompleteTask")
     report_state(queue, task_pb2.TASK_STATE_CANCELLED)

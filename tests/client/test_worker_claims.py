@@ -23,6 +23,7 @@ from gaia_grpc.client import (
     attempts,
     held_claim,
 )
+from gaia_grpc.client._worker import _reports
 from gaia_grpc.errors import (
     StaleClaimError,
 )
@@ -317,8 +318,8 @@ async def test_a_completion_with_an_unknown_outcome_is_repeated_until_it_is_know
     peers: Peers, connect: Connect, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The call gives up, but the worker does not, since the work is done."""
-    monkeypatch.setattr(attempts, "OUTCOME_TIMEOUT_S", 0.5)
-    monkeypatch.setattr(attempts, "REPORT_PAUSE_S", 0.01)
+    monkeypatch.setattr(_reports, "OUTCOME_TIMEOUT_S", 0.5)
+    monkeypatch.setattr(_reports, "REPORT_PAUSE_S", 0.01)
     queue = Queue(peers[0], "t1")
     plain = peers[0].answers["CompleteTask"]
     lost_answers = 3

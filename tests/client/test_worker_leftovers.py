@@ -70,7 +70,7 @@ def declare(app, name, kind, function):
 @pytest.fixture
 async def run_tasks(peers, connect, monkeypatch):
     """Runs one task of each type, one after another, and returns their queue."""
-    monkeypatch.setattr("gaia_grpc.client.attempts.RELEASE_PAUSE_S", 0)
+    monkeypatch.setattr("gaia_grpc.client._worker._reports.RELEASE_PAUSE_S", 0)
 
     async def run(app, *task_types):
         queue = Queue(peers[0], *(f"{name}:{name}" for name in task_types))

@@ -13,7 +13,8 @@ from gaia.answer.v1 import answer_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.workers.running import Session, hire_graders
-from gaia_grpc.client import Usage, attempts
+from gaia_grpc.client import Usage
+from gaia_grpc.client._worker import _reports
 from gaia_grpc.grading.handlers import GRADE, ModelHandler
 from gaia_grpc.grading.model import EXAMPLE_ANSWER
 from gaia_grpc.grading.prompt import SPELLING
@@ -73,7 +74,7 @@ async def limits(client):
 async def desk(cluster1, caplog, monkeypatch):
     """At the end, no log line, task or limit may hold the answer or the key."""
     caplog.set_level(logging.DEBUG)
-    monkeypatch.setattr(attempts, "RELEASE_PAUSE_S", 0)
+    monkeypatch.setattr(_reports, "RELEASE_PAUSE_S", 0)
     async with cluster1.client(timeout=PATIENCE_S) as client:
         await client.cluster.update_settings({"task.retry_base": "10ms"})
         desk = Desk(client)

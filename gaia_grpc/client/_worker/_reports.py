@@ -1,0 +1,241 @@
+"""Reports how an attempt has ended, and repeats the report until a peer responds."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Awaitable, Callable
+from contextvars import copy_context
+from functools import partial
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client._handlers._dead_letters import announce_dead_letter
+from gaia_grpc.client._handlers._sentry import SentryScope
+from gaia_grpc.client._tasks._output_writer import TOO_LARGE
+from gaia_grpc.client._tasks._refusals import CONFIRM_S, ProxyRefusalError
+from gaia_grpc.client._worker._counters import WorkerCounters
+from gaia_grpc.client._worker._error_texts import (
+    error_text,
+    error_type_of,
+    is_type_mistake,
+    traceback_of,
+)
+from gaia_grpc.client._worker._task_handler import TaskHandler
+from gaia_grpc.client.held_claim import HeldClaim
+from gaia_grpc.client.jobs import (
+    Fail,
+    Retry,
+)
+from gaia_grpc.client.tasks import TasksApi
+from gaia_grpc.errors import (
+    DomainError,
+    FailedPreconditionError,
+    GaiaError,
+    InvalidArgumentError,
+    NotFoundError,
+    ResourceExhaustedError,
+    StaleClaimError,
+    UndecodableError,
+)
+
+LOG = logging.getLogger("gaia_grpc.worker")
+
+OUTCOME_TIMEOUT_S = 60.0
+"""Time for one call that reports an outcome; it is repeated until a peer answers."""
+REPORT_PAUSE_S = 1.0
+MAX_ROOM_PAUSE_S = 15.0
+"""Between tries to store a result in a full queue, which keeps its task for 60 s."""
+RELEASE_PAUSE_S = 1.0
+
+Call = Callable[[float], Awaitable[object]]
+"""Sends a report, with this timeout in seconds."""
+
+
+class Reports:
+    """The part of `Attempt` that sends the outcome. `Attempt` sets the fields."""
+
+    task: task_pb2.Task
+    claim: HeldClaim
+    is_completing: bool
+    waits_for_room: bool
+    _tasks: TasksApi
+    _handler: TaskHandler | None
+    _counters: WorkerCounters
+    _on_completing: Callable[[], None]
+    _may_wait_for_room: Callable[[], bool]
+
+    _is_reporting = False
+    _has_seen_heartbeat = False
+    """Whether a heartbeat has passed during the report."""
+    _has_retried = False
+    """Whether a call of the report has used up its time while heartbeats passed."""
+    _check: asyncio.Task[None] | None = None
+    _sentry: SentryScope | None = None
+
+    def note_heartbeat(self) -> None:
+        """Checks the claim of a report that has lasted from one heartbeat to the next.
+
+        A timer for each report would cost more, and nearly all of them end within milliseconds.
+        """
+        if not self._is_reporting or self.waits_for_room:
+            return
+        if self._has_seen_heartbeat and (self._check is None or self._check.done()):
+            # After a retry, the claim is left to expire: nothing else would end the attempt.
+            checking = self.claim.check_during_report(
+                renew=not self._has_retried, is_completing=self.is_completing
+            )
+            self._check = asyncio.create_task(checking)
+        self._has_seen_heartbeat = True
+
+    async def _release(
+        self, pause: str | None = None, after_s: float | None = None, *, for_children: bool = False
+    ) -> None:
+        def release(timeout_s: float) -> Awaitable[object]:
+            return self._tasks.release(
+                self.task,
+                usage=self.claim.usage,
+                pause=pause,
+                pause_for=after_s,
+                wait_for_children=for_children,
+                timeout=timeout_s,
+            )
+
+        try:
+            await self._report(release, "released", "release")
+        except ProxyRefusalError as refusal:
+            await self._fail(refusal)
+            return
+        # Another worker gets a moment to claim the task.
+        if not (for_children or self.claim.stopping.is_set()):
+            await asyncio.sleep(RELEASE_PAUSE_S)
+
+    async def _complete(self, result: object) -> None:
+        try:
+            data = b"" if self._handler is None else self._handler.encode(result)
+        except TypeError as error:
+            # Another attempt may compute another value, but will return the same type.
+            await self._fail(error, permanent=is_type_mistake(error))
+            return
+        self.is_completing = True
+        self._on_completing()
+        try:
+            await self._report(partial(self._store_result, data), "completed", "result")
+        except DomainError as refusal:
+            self.is_completing = False
+            # Without a report, nobody works on the task until its claim expires.
+            # An invalid result, such as one that is too large, would only be paid for again.
+            await self._fail(refusal, permanent=isinstance(refusal, InvalidArgumentError))
+
+    async def _store_result(self, data: bytes, timeout_s: float) -> None:
+        """Keeps the result while the queue is full, so that nobody has to compute it again."""
+        pause_s = REPORT_PAUSE_S
+        while True:
+            try:
+                await self._tasks.complete(
+                    self.task,
+                    data,
+                    usage=self.claim.usage,
+                    wait_for_room=self.waits_for_room or self._may_wait_for_room(),
+                    timeout=timeout_s,
+                )
+                return
+            except ResourceExhaustedError as error:
+                if error.instance_reason != "QUEUE_FULL":
+                    raise
+                if not self.waits_for_room:
+                    LOG.warning("the result of task %s waits: %r", self.task.task_id, error.message)
+                    self.waits_for_room, self.is_completing = True, False
+                    self._on_completing()
+            await asyncio.sleep(pause_s)
+            pause_s = min(2 * pause_s, MAX_ROOM_PAUSE_S)
+
+    async def _fail(self, error: BaseException, *, permanent: bool = False) -> None:
+        text = error_text(error)
+        permanent = permanent or isinstance(error, Fail | UndecodableError)
+        permanent = permanent or (
+            isinstance(error, GaiaError) and error.instance_reason == TOO_LARGE
+        )
+        after_s = error.after if isinstance(error, Retry) else None
+        is_refusal = isinstance(error, ProxyRefusalError)
+        has_cause = isinstance(error, Fail | Retry) and error.__cause__ is not None
+        is_planned = isinstance(error, Fail | Retry) and not has_cause
+        is_news = not is_planned and error_type_of(error) != self.task.last_error_type
+        if not is_planned and not is_news:
+            LOG.info("task %s failed", self.task.task_id, exc_info=error)
+
+        async def fail(timeout_s: float) -> None:
+            answer = await self._tasks.fail(
+                self.task,
+                text,
+                permanent=permanent,
+                error_type=error_type_of(error),
+                traceback="" if is_refusal else traceback_of(error),
+                retry_delay=after_s,
+                usage=self.claim.usage,
+                timeout=timeout_s,
+            )
+            if answer.task.state == task_pb2.TASK_STATE_FAILED:
+                context = copy_context() if self._sentry is None else self._sentry.context
+                context.run(announce_dead_letter, self.task, answer.task.retry_count, error, text)
+            elif is_news:
+                message = "task %s (%s) failed and will be tried again: %r"
+                LOG.warning(message, self.task.task_id, self.task.task_type, text, exc_info=error)
+
+        try:
+            await self._report(fail, "failed", "error")
+        except DomainError as refusal:
+            if isinstance(refusal, ProxyRefusalError) and not is_refusal:
+                # A firewall may take the error's text or traceback for an attack.
+                LOG.warning("task %s failed with %r", self.task.task_id, text, exc_info=error)
+                await self._fail(refusal, permanent=permanent)
+                return
+            self._counters.note(refusal)
+            self._counters.lost += 1
+            LOG.warning(
+                "task %s failed with %r, and stays claimed until its claim expires: the cluster "
+                "refused the report (%r)",
+                self.task.task_id,
+                text,
+                refusal.message,
+            )
+
+    async def _report(self, call: Call, counter: str, part: str) -> None:
+        """Repeats the call until it has a definite answer, so that an outage loses no outcome.
+
+        The claim token makes repeats safe. The cluster lengthens a claim by the time without a
+        leader, so it does not expire during the outage. `part` is what the call sends.
+
+        Raises:
+            DomainError: the cluster rejected the report itself, such as a result that is too large,
+                or a proxy keeps refusing it.
+        """
+        self._is_reporting, was_refused = True, False
+        try:
+            while True:
+                try:
+                    await call(CONFIRM_S if was_refused else OUTCOME_TIMEOUT_S)
+                except (StaleClaimError, NotFoundError, FailedPreconditionError) as refusal:
+                    self._counters.note(refusal)
+                    self.claim.victim = None
+                    self.claim.lose(refusal.message)
+                    return
+                except DomainError:
+                    raise
+                except GaiaError as failure:
+                    self._note_retry(failure, part)
+                    was_refused = await self.claim.is_refused(failure, part, was_refused)
+                    await asyncio.sleep(REPORT_PAUSE_S)
+                    continue
+                setattr(self._counters, counter, getattr(self._counters, counter) + 1)
+                return
+        finally:
+            self._is_reporting = False
+            if self._check is not None:
+                self._check.cancel()
+
+    def _note_retry(self, failure: GaiaError, part: str) -> None:
+        self._counters.note(failure)
+        if self._check is not None and not self._has_retried:
+            self._has_retried = True
+            LOG.warning("the %s of task %s is sent again: %s", part, self.task.task_id, failure)
