@@ -14,7 +14,6 @@ from gaia_grpc.benchmarks.figures import cpu_seconds, peak_resident_mb, resident
 from gaia_grpc.client import Client
 from gaia_grpc.testing.cluster import Cluster
 
-ENOUGH_LOG_ENTRIES = 20_000
 HANG_TIMEOUT_S = 240.0
 """Stops a case that waits for something that never happens, but not one on a slow machine."""
 SESSION_TIMEOUTS = {"session.degraded_after": "1d", "session.failed_after": "2d"}

@@ -66,11 +66,6 @@ class Burst:
     """Times of its errors."""
 
     @property
-    def opens_at_ms(self) -> int:
-        """Time of the third error, which makes `repeated_errors` true."""
-        return self.times_ms[2]
-
-    @property
     def peaks_at_ms(self) -> int:
         """Time of the fifth error, which makes `excessive_errors` true."""
         return self.times_ms[4]
