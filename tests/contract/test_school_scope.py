@@ -84,7 +84,13 @@ def name_of(path):
 
 
 def test_each_rpc_is_listed_once():
-    assert sorted(map(name_of, METHODS)) == listed(RESTRICTED_RPCS, SHARED_RPCS, FORWARDING_RPCS)
+    served, names = (
+        set(map(name_of, METHODS)),
+        listed(RESTRICTED_RPCS, SHARED_RPCS, FORWARDING_RPCS),
+    )
+    missing = sorted(served - set(names))
+    assert not missing, f"add {missing} to RESTRICTED_RPCS or SHARED_RPCS in this file"
+    assert sorted(served) == names
 
 
 def test_an_rpc_that_ignores_the_school_is_listed_as_shared():

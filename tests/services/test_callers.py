@@ -57,6 +57,8 @@ async def test_every_rpc_that_is_not_listed_is_closed(school):
         for name, method in METHODS.items()
         if await answer(school, name, method, **as_("shop")) == "PERMISSION_DENIED ROLE"
     }
+    opened = sorted(CLOSED - refused)
+    assert not opened, f"if the role `caller` is meant to use {opened}, add it to ALLOWED"
     assert refused - {JOIN} == CLOSED
 
 

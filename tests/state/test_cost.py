@@ -375,7 +375,8 @@ def worlds():
 
 def test_every_kind_of_command_is_judged():
     kinds = {field.name for field in command_pb2.Command.DESCRIPTOR.oneofs_by_name["body"].fields}
-    assert kinds == {*BODIES, *OF_THE_WHOLE_STATE, *ONCE}
+    judged = {*BODIES, *OF_THE_WHOLE_STATE, *ONCE}
+    assert kinds == judged, f"add an example of {sorted(kinds - judged)} to BODIES"
 
 
 @pytest.mark.parametrize("kind", BODIES)
