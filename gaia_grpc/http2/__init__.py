@@ -19,4 +19,7 @@ server_call.py        runs a handler, and is its context
 pacing.py             spreads handshakes and new calls over iterations of the loop
 channel.py            connects and reconnects to one address
 client_call.py        a call of any kind, as a stub returns it
+
+nghttp2 parses all frames. A handler that needs more of gRPC's context than server_call.py has must
+add it there. `AppendEntries` and `StreamCalls` use duplex.py, so their messages need no task.
 """

@@ -20,4 +20,18 @@
 
 A write: `driver` -> `routing` -> `loop/engine` -> Raft -> `loop/writer` and the transport, then
 `loop/applier` once it is committed.
+
+The threads and lasting tasks of a peer, as its stacks name them:
+
+    log-writer (thread)       writes the log; nothing else touches it
+    snapshot-files (thread)   reads and writes snapshots
+    audit-files (thread)      writes the audit log
+    appends-to-n2             sends log entries to n2; append-answers-n2 reads its responses
+    forwards-to-n2            sends calls to the leader n2, with large-forwards-to-n2;
+                              forward-answers-n2 reads its responses
+    answers-to-n2             sends the responses on a stream that n2 opened
+    schedules                 proposes the runs of due schedules while this peer leads
+
+Further tasks accept calls, and serve the health status, the guard of access, the audit log and the
+directory of cells.
 """

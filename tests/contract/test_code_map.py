@@ -1,4 +1,4 @@
-"""docs/architecture.md and the map in each folder's `__init__.py` agree with the files."""
+"""The pages for contributors, and the map in each folder's `__init__.py`, agree with the files."""
 
 from __future__ import annotations
 
@@ -10,8 +10,17 @@ import pytest
 from tests.support.pages import ROOT
 
 PAGE = ROOT / "docs" / "architecture.md"
-PATH = re.compile(r"`((?:[\w-]+/)*(?:[\w-]+\.py|[\w-]+/))`")
+PATH = re.compile(r"`((?:[\w-]+/)*(?:[\w.-]+\.(?:py|proto|ts|txt|toml)|[\w-]+/))`")
 PACKAGE = ROOT / "gaia_grpc"
+BASES = {
+    "docs/architecture.md": ("gaia_grpc", "gaia_grpc/common"),
+    "docs/extending.md": ("gaia_grpc",),
+    "TESTING.md": ("gaia_grpc", "tests"),
+    "tests/README.md": ("tests", "tests/e2e", "tests/services"),
+}
+"""The folders in which the paths of a page may begin, besides the project's."""
+NOT_IN_A_CLONE = {"answers/", "htmlcov/"}
+EXAMPLE_NAME = re.compile("label|get_?task_?state", re.I)
 FILE = re.compile(r"\b\w+\.py\b")
 DOCSTRINGS = {
     path.parent.relative_to(PACKAGE).as_posix(): ast.get_docstring(ast.parse(path.read_bytes()))
@@ -25,15 +34,30 @@ MAPS = {
 """The docstrings that list files, by folder."""
 
 
-def test_files_and_folders_of_the_code_map_exist() -> None:
-    named = PATH.findall(PAGE.read_text(encoding="utf-8"))
-    assert len(named) > 30
-    missing = [
-        path
-        for path in named
-        if not (ROOT / "gaia_grpc" / path).exists() and not (ROOT / path).exists()
-    ]
-    assert not missing
+def named_paths(page):
+    """Returns the file or folder of each path on the page; None if there is none."""
+    text = (ROOT / page).read_text(encoding="utf-8")
+    text = re.sub(r"\[`[^`]+`\]", "", text)  # test_pages.py checks links
+    named = set(PATH.findall(text)) - NOT_IN_A_CLONE
+    bases = [ROOT / base for base in (*BASES[page], "")]
+    return {name: next((at / name for at in bases if (at / name).exists()), None) for name in named}
+
+
+@pytest.mark.parametrize("page", BASES)
+def test_each_file_and_folder_that_a_page_names_exists(page):
+    paths = named_paths(page)
+    assert len(paths) >= 5
+    assert sorted(name for name, path in paths.items() if path is None) == []
+
+
+def test_each_name_in_the_recipes_occurs_in_one_of_their_files():
+    page = "docs/extending.md"
+    files = [path for path in named_paths(page).values() if path and path.is_file()]
+    words = set(re.findall(r"\w+", " ".join(path.read_text(encoding="utf-8") for path in files)))
+    quoted = re.findall(r"`([\w.]+)`", PATH.sub("", (ROOT / page).read_text(encoding="utf-8")))
+    names = {name for each in quoted for name in each.split(".") if not EXAMPLE_NAME.search(name)}
+    assert len(names) > 30
+    assert names - words == set()
 
 
 def test_code_map_has_every_folder() -> None:

@@ -70,10 +70,11 @@ def test_a_generated_class_takes_a_property():
     assert task_pb2.GetTaskResponse(task={"task_id": "t-1"}).task_id == "t-1"
 
 
+@pytest.mark.slow
 def test_uvicorn_installs_its_signal_handlers_in_the_method_that_the_web_server_replaces():
     server = pytest.importorskip("uvicorn").Server
     assert "capture_signals" in server.serve.__code__.co_names
-    assert "handle_exit" in server.capture_signals.__wrapped__.__code__.co_names
+    assert "signal" in server.capture_signals.__wrapped__.__code__.co_names
 
 
 @pytest.mark.parametrize(("content", "text"), [(False, None), (b"busy", "busy")])

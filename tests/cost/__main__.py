@@ -1,4 +1,14 @@
-"""Counts what one operation costs the SDK, the leader and a follower."""
+"""Counts what one operation costs the SDK, the leader and a follower.
+
+    git worktree add --detach ../before main
+    make cost ARGS="--checkout ../before --save before.json"      # measures another checkout
+    make cost ARGS="--against before.json --by function"          # which functions cost more
+    make cost ONLY=cycle,waiting ARGS="--instructions --secure"   # needs valgrind and cc
+    make cost ARGS=--write-budget                                 # give the reason in the commit
+
+Bytecodes omit C code, such as protobuf, so judge an optimization by its instructions. A count that
+is over 5 % below its budget gets a note.
+"""
 
 import argparse
 import json

@@ -3,6 +3,8 @@ raises a foreign error.
 
 It goes on after a finding, and saves the first input for each place in the code. The inputs that
 reached new code stay in .cache/fuzz, so the next run begins where this one has ended.
+
+`ONLY` selects `readers` (file parsers), `doors` (HTTP endpoints of `gaia web`) or `http2`.
 """
 
 from __future__ import annotations

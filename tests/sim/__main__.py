@@ -1,4 +1,8 @@
-"""`make sim ONLY=core SEEDS=1000`, or `SEED=7` for one seed with all its details."""
+"""`make sim ONLY=core SEEDS=1000`, or `SEED=7` for one seed with all its details.
+
+It counts simulated events, such as `crashes 310 in 49 seeds`, which are not failures. Its result
+follows, with a command for each failed seed. A run also fails if some kind of fault never occurred.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""`make soak MINUTES=30`."""
+"""`make soak MINUTES=30`.
+
+It needs Linux, two free cores, and 2 GiB for each of three peers. It prints memory, disk and CPU
+use for each minute. It fails if a result is lost or duplicated, a caller starves, a peer dies, or a
+peer never frees clients that have left. `python -m tests.soak.waves` measures a peer's memory after
+20 waves of 1,000 clients.
+"""
 
 import argparse
 import asyncio

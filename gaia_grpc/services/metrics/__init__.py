@@ -11,4 +11,7 @@ publishing.py        packs batches of many callers into log entries
 refused_batches.py   the error for a batch that was not stored
 time_slices.py       lets the calls of a crowd run a few at a time
 classroom_watch.py   sends the windows of a classroom as they change
+
+A call passes `gate.py` and waits in `backlog.py`, where urgent calls overtake the others.
+`publishing.py` then proposes its batches, and `state/metrics/` applies them.
 """

@@ -26,5 +26,6 @@
 patterns. `detector/` proposes a severity for the patterns and one for the model. `episodes.py`
 takes the higher one, and adds a level if two groups of patterns hold at once. `listing.py`
 keeps a failing student at MEDIUM or above, and a fluent one at LOW. `notification.py`
-then decides on a push, and `store.py` writes the alert and its event.
+then decides on a push, and `store.py` writes the alert and its event. On each peer,
+`services/alert_feed.py` sends new events to the subscribers.
 """

@@ -13,4 +13,18 @@ then a fork of the collected pytest session, with one switch on, that runs only 
 
 Only functions are changed, and only in the tests' own process: not in real peers, and not while
 modules are imported.
+
+A mutant drops an operand of `and` or `or`, a filter or a statement; makes a condition always true
+or false; or swaps `min` and `max`, or `any` and `all`. By default the tests are those in the folder
+of the same name, such as tests/raft, without those marked `long` or `e2e`. `--again FILE` repeats
+only what a saved output lists. The verdicts of mutants that no test kills by failing:
+
+    survived      Its tests pass. A mutant gets 10 s of CPU time; if not all its tests ran, as in
+                  `40 of 90 tests`, raise `--budget`. What a cached function runs counts only for
+                  its first caller in a file.
+    untested      No test reaches the line, or the condition never decides.
+    timeout, crashed
+                  A test hung or its process died, and no other test failed. That is no kill.
+    not applied   An error: its tests reach it only in some runs, or its line has moved since the
+                  output for `--again`.
 """
