@@ -1,5 +1,7 @@
 """The rule that decides which failures have the same cause."""
 
+import json
+
 import pydantic
 import pytest
 from gaia.task.v1 import task_pb2
@@ -236,11 +238,26 @@ async def test_few_variants_statuses_and_the_responses_of_providers_stay_apart(e
         "{!r} object is not callable",
         "module 'marks' has no attribute {!r}",
         "No module named {!r}",
+        "Cannot read properties of undefined (reading {!r})",
+        "Cannot set properties of null (setting {!r})",
+        "Cannot find module {!r}",
+        "Cannot find package {!r} imported from /app/main.js",
     ],
 )
 async def test_quoted_messages_and_names_of_code_are_different_causes(pattern):
     errors = [failed(pattern.format(word)) for word in ("one", "two", "six", "ten", "none")]
     assert len(await groups_of(*errors)) == 5
+
+
+async def test_indented_json_is_grouped_by_its_content():
+    """The message of Node's `ZodError` is such a list."""
+    issues = [("too_small", 1), ("too_small", 2), ("invalid_type", 1)]
+    messages = [json.dumps([{"code": code, "path": [at]}], indent=2) for code, at in issues]
+    groups = await groups_of(*[failed(f"ZodError: {each}", "ZodError") for each in messages])
+    assert [(each.count, each.error) for each in groups] == [
+        (2, 'ZodError: [ { "code": "too_small", "path": [ … ] } ]'),
+        (1, 'ZodError: [ { "code": "invalid_type", "path": [ 1 ] } ]'),
+    ]
 
 
 async def test_a_name_with_an_apostrophe_joins_the_other_names():
