@@ -6,38 +6,24 @@ import { onAbort } from "./waiting.js";
 
 const owners = new WeakMap<object, () => void>();
 const guarded = new Set<AbortSignal>();
-let isCapturing = false;
 
-function stopCapturing(): void {
-  if (isCapturing) process.setUncaughtExceptionCaptureCallback(null);
-  isCapturing = false;
-  process.off("uncaughtException", onException).off("unhandledRejection", onRejection);
-}
+function ignore(): void {}
 
-/** Gives an error of the program itself its usual effect. */
-function crash(error: unknown): void {
-  stopCapturing();
-  process.nextTick(() => {
-    throw error;
-  });
-}
-
-function capture(error: Error): void {
-  const onUncaught = owners.get(error);
-  if (onUncaught) onUncaught();
-  else if (!process.emit("uncaughtException", error)) crash(error);
-}
-
+/** Node calls this before it handles an uncaught error. Those of the program take their usual way. */
 function onException(error: Error): void {
+  process.off("uncaughtException", ignore); // a domain may have taken the last error
   const onUncaught = owners.get(error);
-  if (onUncaught) {
-    onUncaught();
-    return;
+  if (!onUncaught) return;
+  onUncaught();
+  try {
+    // Unlike a listener, this keeps the error from the program's listeners, which usually exit.
+    process.setUncaughtExceptionCaptureCallback(() =>
+      process.setUncaughtExceptionCaptureCallback(null),
+    );
+  } catch {
+    // The program has such a callback, or has loaded `node:domain`, as ts-node does.
+    process.once("uncaughtException", ignore);
   }
-  // This also removes the listener of `node:domain`, unless the program has one.
-  process.off("uncaughtException", onException);
-  if (process.listenerCount("uncaughtException") === 0) crash(error);
-  else process.prependListener("uncaughtException", onException);
 }
 
 function onRejection(reason: unknown): void {
@@ -46,16 +32,14 @@ function onRejection(reason: unknown): void {
   else if (process.listenerCount("unhandledRejection") === 1) throw reason;
 }
 
+function stopCapturing(): void {
+  process.off("uncaughtExceptionMonitor", onException).off("uncaughtException", ignore);
+  process.off("unhandledRejection", onRejection);
+}
+
 function startCapturing(): void {
   stopCapturing();
-  try {
-    // Unlike a listener, this keeps the error from the program's listeners, which usually exit.
-    process.setUncaughtExceptionCaptureCallback(capture);
-    isCapturing = true;
-  } catch {
-    // The program has such a callback, or has loaded `node:domain`, as ts-node does.
-    process.prependListener("uncaughtException", onException);
-  }
+  process.on("uncaughtExceptionMonitor", onException);
   // Only without such a listener does a rejection become an uncaught exception.
   if (process.listenerCount("unhandledRejection") === 0) return;
   process.prependListener("unhandledRejection", onRejection);

@@ -53,6 +53,27 @@ describe("a worker's process", { concurrency: true }, () => {
   it("does so with a listener that swallows rejections", (test) =>
     outlivesErrorsOfJobs(test, 'process.on("unhandledRejection", () => {})'));
 
+  it("is unchanged by an error of a job that the handler has caught", async (test) => {
+    const type = randomUUID();
+    const program = startProgram(
+      test,
+      `process.on("uncaughtException", (error, origin) => {
+        console.log(error.message, origin);
+        process.exit();
+      });
+      await connect().serve({ "${type}": async (job) => {
+        try { job.progress(2); } catch {}
+        await import("node:domain").catch((error) => console.log(error.code));
+        Promise.reject(new Error("a bug of the app"));
+        await new Promise(() => {});
+      } });`,
+    );
+    await gaia.enqueue(type);
+    await program.exited;
+    assert.match(program.output, /^a bug of the app unhandledRejection$/m);
+    assert.doesNotMatch(program.output, /ERR_DOMAIN/);
+  });
+
   it("can end itself by a signal once it has stopped", async (test) => {
     const program = startProgram(
       test,
