@@ -52,6 +52,13 @@ def leave_a_loop_running() -> None:
     asyncio._set_running_loop(asyncio.AbstractEventLoop())
 
 
+def keep_a_loop() -> None:
+    """As `run_sync` of pydantic-ai does. A shared async client works only on that loop."""
+    succeed()
+    asyncio.set_event_loop(loop := asyncio.new_event_loop())
+    weakref.finalize(threading.current_thread(), loop.close)
+
+
 def run_a_loop() -> None:
     succeed()
     asyncio.run(asyncio.sleep(0))
@@ -89,6 +96,7 @@ async def run_tasks(peers, connect, monkeypatch):
     [
         (succeed, "a row"),
         (run_a_loop, "a row"),
+        (keep_a_loop, "a row"),
         (fail, "nothing"),
         (release, "nothing"),
         (close_a_loop, "nothing"),
