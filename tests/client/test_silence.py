@@ -265,6 +265,25 @@ async def test_a_large_request_is_not_repeated_at_a_frozen_peer_behind_a_balance
         assert network.traffic("balancer", frozen).discarded_bytes < 1.5 * len(request.payload)
 
 
+@pytest.mark.slow
+async def test_a_large_request_is_repeated_at_the_second_of_two_balancers(cluster3):
+    leader, asked = await cluster3.aio.leader(), []
+
+    def enqueue(peer):
+        asked.append(peer.address)
+        return peer.tasks.EnqueueTask
+
+    with Network() as network:
+        addresses = [network.link("app", name, cluster3.address(leader)) for name in "ab"]
+        async with Client.connect(addresses, discover_peers=False) as client:
+            await client.tasks.enqueue("grade")
+            lost = client.connection.peers.preferred.address
+            network.lose("app", "ab"[addresses.index(lost)])
+            request = Request(task_type="grade", payload=bytes(100_000))
+            await client.call(enqueue, request, timeout=PATIENCE_S, attempt_timeout=0.1)
+    assert asked[0] == lost != asked[1]
+
+
 async def test_the_deprecated_watch_still_tells_a_response_from_silence(peers, connect):
     stopped, other = peers
     client = await connect(stopped, other)

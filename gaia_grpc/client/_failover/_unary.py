@@ -58,6 +58,7 @@ class _NoRoomError(Exception):
 
 class UnaryCall(Operation):
     _attempts: Attempts | None = None
+    _is_upload_lost = False
 
     def __init__(
         self,
@@ -140,11 +141,18 @@ class UnaryCall(Operation):
             # Otherwise a call that needs more than one attempt's time would never end well.
             self._attempt_s *= 4 if may_be_large(self._request) else 2
             self.patience_s = min(2 * self.patience_s, MAX_PATIENCE_S)
-            if self._size_bytes > LARGE_BYTES and self.link is not None:
-                self.supervisor.note_lost_upload(self.link)
+            self._is_upload_lost = self._size_bytes > LARGE_BYTES
             if step is Next.RAISE and (request_id := assign_request_id(self._request)):
                 failure.metadata = {**failure.metadata, REQUEST_ID: request_id}
         return step
+
+    def _report(self, step: Next, leader: str) -> bool:
+        is_fresh = super()._report(step, leader)
+        # Only afterwards: the failure of a replaced connection does not lead to the next address.
+        if self._is_upload_lost and self.link is not None:
+            self._is_upload_lost = False
+            self.supervisor.note_lost_upload(self.link)
+        return is_fresh
 
     def final_error(self, attempts: Attempts, pause_s: float) -> GaiaError | None:
         if self.supervisor.loop.time() + pause_s < self._last_start_s:
