@@ -93,3 +93,25 @@ async def test_the_end_of_the_loop_is_no_failure_of_a_hook(peers, connect, caplo
     await eventually(lambda: all(task.done() for task in tasks))
     assert (len(tasks), ends) == (2, [True])
     assert "has failed" not in caplog.text
+
+
+async def test_nor_is_it_while_the_worker_waits_for_the_cluster(
+    peers, connect, caplog, monkeypatch
+):
+    worker, is_waiting = Worker(await connect(peers[0]), name="w"), asyncio.Event()
+    worker.task("grade")(lambda job: None)
+    monkeypatch.setattr(
+        worker._keeper, "register_first", lambda: is_waiting.set() or asyncio.Future()
+    )
+
+    @worker.lifespan
+    async def hook():
+        yield
+
+    starting = asyncio.create_task(worker.start())
+    await is_waiting.wait()
+    [hooks] = [each for each in asyncio.all_tasks() if each.get_name().startswith("worker ")]
+    for task in (hooks, starting):
+        task.cancel()
+    await eventually(lambda: hooks.done() and starting.done())
+    assert "has failed" not in caplog.text
