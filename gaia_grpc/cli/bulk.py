@@ -6,6 +6,7 @@ import asyncio
 import os
 import shlex
 import sys
+from contextlib import nullcontext
 from typing import Annotated
 
 import typer
@@ -19,6 +20,7 @@ from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, ru
 from gaia_grpc.cli.output import counted, print_json, print_note, printable
 from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.task_view import parse_state, state_text
+from gaia_grpc.cli.unread_messages import noting_discarded
 from gaia_grpc.client._tasks._bulk import update_all
 from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import ConfigError, GaiaError
@@ -160,15 +162,20 @@ def _show_examples(done: task_pb2.BulkUpdateTasksResponse) -> None:
 
 
 def _undo_advice(cluster: str, cancel_id: int, count: int) -> str:
-    """The id is valid only in its cell, so the command must reach the same one."""
-    words = ["gaia", "tasks", "requeue", "--cancel-id", str(cancel_id), "--expect", str(count)]
+    options = "--cancel-id", str(cancel_id), "--expect", str(count)
+    return f"to undo: {requeue_command(cluster, *options)}"
+
+
+def requeue_command(cluster: str, *options: str) -> str:
+    """Returns a command that reaches the same cell and school as the running one."""
+    words = ["gaia", "tasks", "requeue", *options]
     if cluster != os.environ.get("GAIA_CLUSTER", DEFAULT_CLUSTER):
         words += ["--cluster", cluster]
     if credentials := os.environ.get(VARIABLE):
         words += ["--credentials", credentials]
     if school := SCHOOL.get():
         words += ["--school", school]
-    return f"to undo: {shlex.join(words)}"
+    return shlex.join(words)
 
 
 async def _update(
@@ -189,7 +196,10 @@ async def _update(
             bar.advance(line, step.count)
 
         try:
-            async with connect(cluster) as client:
+            async with (
+                connect(cluster) as client,
+                noting_discarded(client, request.filter) if request.from_start else nullcontext(),
+            ):
                 return await update_all(client.connection, request, advance)
         except (GaiaError, asyncio.CancelledError):
             print_note(f"stopped after {bar.tasks[0].completed:,.0f} of {total:,}; run it again")

@@ -136,6 +136,25 @@ def test_a_requeue_from_the_start_reports_the_unread_messages(gaia, tasks, count
     assert f"discarded 2 unread messages of {flows[0]}" in notes
 
 
+def test_a_requeue_by_a_filter_reports_the_unread_messages_that_it_discards(gaia, tasks):
+    flows = [tasks.enqueue("chat", delay=600, fair_key=f"unread-{at}").task_id for at in "aab"]
+    for each in flows[1:]:
+        tasks.send_message(each, "inbox", b"1")
+    for options in ([], ["--from-start"]):
+        tasks.cancel_all(task_filter(task_type="chat"))
+        code, _, notes = gaia("tasks", "requeue", "--fair-key", "unread-a", "--yes", *options)
+        assert (code, notes) == (0, f"discarded 1 unread message of {flows[1]}\n" * len(options))
+
+
+def test_the_command_for_dependents_reaches_the_same_cluster(gaia, cluster3, tasks):
+    first = [tasks.enqueue("first", delay=600).task_id for _ in range(2)]
+    tasks.enqueue("second", depends_on=first)
+    tasks.cancel_all(task_filter(task_id=first[0]))
+    place = ["--cluster", cluster3.addresses[0]]
+    notes = gaia("tasks", "requeue", *first, *place)[2]
+    assert f" {' '.join(place)}  # 1 of the type" in notes
+
+
 def test_a_signal_is_sent_as_compact_json(gaia, tasks):
     flow = tasks.enqueue("signalled", delay=600).task_id
     value = '{"text": "a \\" b",\n "points": [1.10, 2]} '
