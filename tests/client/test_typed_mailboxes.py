@@ -5,7 +5,7 @@ from contextlib import suppress
 
 import pytest
 
-from gaia_grpc.app import After, Mailbox, Signal, sleep, step
+from gaia_grpc.app import After, App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Fail, Retry
 from gaia_grpc.errors import InvalidArgumentError, UndecodableError
 from tests.client.test_typed_waits import DAY, attempt, child, race
@@ -120,6 +120,21 @@ async def test_a_flow_that_never_asks_for_its_messages_is_reported(waits, caplog
 
     await attempt(body, signals={inbox: ["a"]})
     assert caplog.messages == ["flow local ends without having read 1 of its messages"]
+
+
+@pytest.mark.parametrize("reader", ["parent", "child"])
+async def test_local_reports_no_message_that_is_for_another_of_its_flows(reader, caplog):
+    async def read_as(role):
+        return [await inbox.next(timeout=DAY)] if role == reader else []
+
+    @App().flow("inner")
+    async def inner(_: None) -> list[str]:
+        return await read_as("child")
+
+    async def body():
+        return [*await read_as("parent"), *(await inner.map("inner", [None]))[0]]
+
+    assert (await attempt(body, signals={inbox: ["a"]}), caplog.messages) == (["a"], [])
 
 
 async def test_a_message_of_another_type_can_be_skipped():

@@ -6,12 +6,14 @@ import subprocess
 from collections import Counter
 from contextlib import closing, suppress
 from datetime import timedelta
+from unittest.mock import Mock
 
 import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Client, Release, Retry, current_job
+from gaia_grpc.client._typed._caller import Caller
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import (
     FailedPreconditionError,
@@ -168,6 +170,82 @@ async def test_a_flow_that_only_sleeps_and_fails_still_ends(rig):
                 if hasattr(rig.node, "advance"):
                     rig.node.advance(1)
         assert (await rig.tasks.get(handle.task_id)).task.retry_count == 4
+
+
+@pytest.mark.twin_only
+async def test_a_wait_that_the_flow_leaves_open_does_not_undo_its_return(rig, monkeypatch):
+    cancel_children = TasksApi.cancel_children
+
+    async def cancel_slowly(*arguments):
+        await asyncio.sleep(0.02)
+        await cancel_children(*arguments)
+
+    @rig.app.flow("review")
+    async def review(_: None) -> str | None:
+        waits = verdict.wait(timeout=DAY_S), withdrawn.wait(timeout=DAY_S), sleep("limit", DAY_S)
+        approval, *_others, timer = tasks = list(map(asyncio.create_task, waits))
+        await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        timer.cancel()
+        await asyncio.wait([timer])
+        return approval.result()
+
+    monkeypatch.setattr(TasksApi, "cancel_children", cancel_slowly)
+    async with rig.worker():
+        handle = await review.enqueue(None, max_retries=0)
+        await blocked(rig, handle.task_id)
+        await handle.send(verdict, "good")
+        assert await handle.result(timeout=TIMEOUT_S) == "good"
+
+
+@pytest.mark.twin_only
+async def test_a_map_that_loses_the_last_race_of_its_flow_is_cancelled(rig):
+    unserved = rig.app.remote("unserved", None, None)
+
+    @rig.app.flow("either")
+    async def either(_: None) -> list[str]:
+        kept = asyncio.create_task(unserved.map("kept", [None]))
+        winners = await race(a=unserved.map("lost", [None]), b=withdrawn.wait(timeout=DAY_S))
+        assert not kept.done()
+        return winners
+
+    async with rig.worker():
+        handle = await either.enqueue(None)
+        await blocked(rig, handle.task_id)
+        await handle.send(withdrawn, None)
+        assert await handle.result(timeout=TIMEOUT_S) == ["b"]
+    children = rig.tasks.list(parent=handle.task_id, task_type="unserved")
+    assert {each.idempotency_key[:4]: each.state async for each in children} == {
+        "kept": task_pb2.TASK_STATE_PENDING,
+        "lost": task_pb2.TASK_STATE_CANCELLED,
+    }
+
+
+@pytest.mark.twin_only
+async def test_a_status_has_the_last_progress_and_the_name_of_a_repeated_sleep(rig):
+    @rig.app.flow("again")
+    async def again(_: None) -> None:
+        current_job().progress(0.25)
+        if await step("count", lambda: rig.calls.update(["run"]) or rig.calls["run"]) == 1:
+            await race(a=sleep("nap", DAY_S), b=step("quick", int))
+            raise Retry(from_start=True, after=0)
+        await asyncio.sleep(0.02)  # the report of the first value has its pause now
+        current_job().progress(0.5)
+        await sleep("nap", DAY_S)
+
+    async with rig.worker():
+        handle = await again.enqueue(None)
+        await blocked(rig, handle.task_id)
+        status = await handle.status()
+    assert (status.progress, [each.name for each in status.waits]) == (0.5, ["nap"])
+
+
+@pytest.mark.twin_only
+async def test_find_lets_the_pytest_plugin_free_the_key_of_an_earlier_test(rig, chat, monkeypatch):
+    monkeypatch.setattr(Caller, "enqueue_watcher", watcher := Mock())
+    async with rig.worker():
+        await chat.find("ana")
+        await asyncio.to_thread(chat.find_blocking, "ben")
+    assert [each.args[1] for each in watcher.before_enqueue.call_args_list] == ["ana", "ben"]
 
 
 async def test_a_message_after_the_last_read_one_is_reported(rig, chat, caplog):

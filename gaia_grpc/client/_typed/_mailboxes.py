@@ -46,11 +46,9 @@ class MailboxReaders:
                 position.read_count, position.wait_count = position.read_count + 1, 0
             return found
 
-    async def finish(self, stop_readers: Callable[[], None]) -> None:
+    async def finish(self) -> None:
         """Tells the cluster of the last read messages, by a wait for the next. Warns of others."""
-        if self._positions:
-            stop_readers()
-        elif not self._children.may_have_messages:  # spares other flows a call
+        if not self._positions and not self._children.may_have_messages:  # spares a call
             return
         waits = [
             Wait(mailbox=name, read_count=at.read_count) for name, at in self._positions.items()

@@ -55,9 +55,10 @@ class Races:
     def note_timeout(self, wait: Call, calls: Collection[Call]) -> None:
         """The time of this wait has run out, and it is about to return."""
         if wait.end_ms is not None:
+            begun = set(calls)
             for each in calls:
                 if (each.end_ms or 0) > wait.end_ms + OVERDUE_MS:
-                    self._overdue.setdefault(each, set(calls))
+                    self._overdue.setdefault(each, begun)
 
     def _note_late(self, winners: dict[Call, Call], late: set[Call], winner: Call) -> None:
         if late:

@@ -9,7 +9,7 @@ from gaia.task.v1.task_pb2 import TASK_STATE_SCHEDULED, Task
 
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.task_results import state_word
-from gaia_grpc.common.task_parts import WAIT_TYPE, parse_wait, read_steps
+from gaia_grpc.common.task_parts import WAIT_TYPE, name_before_retry, parse_wait, read_steps
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,7 +31,7 @@ class TaskStatus:
     state: str
     """PENDING, SCHEDULED, CLAIMED, BLOCKED, COMPLETED, FAILED or CANCELLED."""
     progress: float
-    """The last value of `current_job().progress`, from 0 to 1."""
+    """The last value of `current_job().progress` in its last run, from 0 to 1."""
     waits: tuple[OpenWait, ...]
     """The oldest comes first."""
     steps: tuple[str, ...]
@@ -50,4 +50,6 @@ async def read_status(client: Client, task_id: str) -> TaskStatus:
 
 
 def _open_wait(wait: Task) -> OpenWait:
-    return OpenWait(*parse_wait(wait.idempotency_key), wait.available_time.ToDatetime(UTC))
+    kind, name = parse_wait(wait.idempotency_key)
+    name = name_before_retry(name) if kind == "sleep" else name
+    return OpenWait(kind, name, wait.available_time.ToDatetime(UTC))
