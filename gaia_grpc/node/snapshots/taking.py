@@ -25,7 +25,7 @@ from gaia_grpc.errors import (
     StorageFullError,
     UnavailableError,
 )
-from gaia_grpc.node.api import SnapshotSummary
+from gaia_grpc.node.api import Resources, SnapshotSummary
 from gaia_grpc.node.loop.host import LogHost
 from gaia_grpc.node.snapshots.pacing import Pacing
 from gaia_grpc.node.snapshots.rota import Rota
@@ -41,6 +41,8 @@ MAX_ENTRIES_SCALE = 8
 _WRITE_BYTES = 256 << 10
 _RECORDS = 2
 _FULL_PAUSE_MS = 30_000
+_SPACE_MARGIN = 1.05
+"""A file needs more space than its records."""
 _LATE_TEXT_DELAY_MS = 1_000
 """Lets followers get the entry, or they would need the snapshot."""
 _LATE_TEXT_PAUSE_MS = 30_000
@@ -105,6 +107,8 @@ class Snapshots:
         self._config = config
         self._tick_ms = tick_ms
         self._pause_ticks = 0
+        self._copied_bytes = 0
+        """How far the last snapshot has got."""
         self._late_text_wait_ms = _LATE_TEXT_DELAY_MS
         self._refusal: tuple[str, str | None] = "", None
         """Message and reason of the last failure."""
@@ -127,7 +131,9 @@ class Snapshots:
             self._shared_index = index
             self._counted_bytes = self._engine.applier.stats.size_bytes
 
-    def on_tick(self, patience: int = 1, place: float | None = None) -> None:
+    def on_tick(
+        self, resources: Resources | None, patience: int = 1, place: float | None = None
+    ) -> None:
         """Starts a snapshot if one is due; one at a time.
 
         The limits count `patience` times, for a peer that can use the snapshot of another one.
@@ -147,9 +153,15 @@ class Snapshots:
             # The entries that this snapshot covers still count, unlike their bytes.
             self._pacing.on_tick(max(unsaved[0] - patience, unsaved[1]), self._tick_ms)
             return
-        is_due = has_turn or max(unsaved) >= patience or self.does_not_fit
+        is_due = has_turn or max(unsaved) >= patience or self._may_fit_now(resources)
         if is_due and not self._pause_ticks and not applier.restoring:
             self._begin(gently=True)
+
+    def _may_fit_now(self, resources: Resources | None) -> bool:
+        """A retry without more space would only fill the disk, and could refuse the log's write."""
+        if not self.does_not_fit:
+            return False
+        return resources is None or resources.free_disk_bytes > _SPACE_MARGIN * self._copied_bytes
 
     def _shares(self, entries: int, size_bytes: int) -> tuple[float, float]:
         """Returns the shares of both limits, which grow with the last snapshot."""
@@ -221,6 +233,7 @@ class Snapshots:
     def _begin(self, *, gently: bool = False) -> asyncio.Task[SnapshotSummary | None]:
         applier = self._engine.applier
         self._pacing = Pacing(is_awaited=not gently)
+        self._copied_bytes = 0
         self._counted_bytes = applier.stats.size_bytes
         # Before anything else is applied: the records must be those of this index.
         meta = self._engine.snapshot_meta()
@@ -311,6 +324,7 @@ class Snapshots:
             self.stats.slices += 1
             self.stats.longest_slice_ns = max(self.stats.longest_slice_ns, took_ns)
             if size_bytes >= _WRITE_BYTES or not more:
+                self._copied_bytes += size_bytes
                 await self._disk.run(partial(writer.write, b"".join(chunks)))
                 chunks, size_bytes = [], 0
             pause_began_s = time.monotonic()

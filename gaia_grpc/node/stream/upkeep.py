@@ -295,7 +295,7 @@ class Upkeep:
 
     def on_tick(self) -> None:
         rank = self.presence.rank()
-        self.snapshots.on_tick(patience=1 + rank)
+        self.snapshots.on_tick(self.resources.latest, patience=1 + rank)
         self.erasure.on_tick(rank)
         self._levels.on_tick()
         self._lost_peers.on_tick()
