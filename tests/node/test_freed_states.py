@@ -1,10 +1,12 @@
 """A state that is replaced or given up is freed, even if it was frozen."""
 
 import asyncio
+import gc
 from types import SimpleNamespace
 
 import pytest
 
+from gaia_grpc.errors import StorageDamagedError
 from gaia_grpc.node.snapshots import discarding, restoring
 from gaia_grpc.raft.types import SnapshotMeta
 from gaia_grpc.state.machine import StateMachine
@@ -100,6 +102,16 @@ async def test_a_load_that_was_given_up_is_freed_before_the_next_begins(content)
     host.restore()
     await until(lambda: host.restorer._task.done())
     assert counts == [1, 1]
+
+
+async def test_a_load_that_fails_stops_the_peer_and_leaves_its_state_whole(content):
+    host = Host(content[:-1])
+    before = encoded(host.machine)
+    host.restore()
+    await until(lambda: host.errors)
+    assert [type(each) for each in host.errors] == [StorageDamagedError]
+    assert encoded(host.machine) == before
+    assert gc.isenabled()
 
 
 @pytest.mark.parametrize("example", EXAMPLES)

@@ -7,6 +7,7 @@ from types import FrameType
 import pytest
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.errors import OutcomeUnknownError
 from tests.support.served_peer import TIMEOUT_S, eventually, failure_of, serve_peer
 
 LARGE = bytes(100_000)
@@ -20,6 +21,15 @@ async def fail_a_large_call(peer):
 async def fail_a_small_call(peer):
     request = task_pb2.CompleteTaskRequest(task_id="t-000000000009", claim_token=1)
     await failure_of(peer.tasks.CompleteTask(request, timeout=TIMEOUT_S))
+
+
+async def fail_a_call_in_the_log(peer):
+    async def lose_the_leader(*_, **__):
+        raise OutcomeUnknownError("the leader changed")
+
+    peer.node._propose = lose_the_leader
+    request = task_pb2.EnqueueTaskRequest(task_type="grade")
+    await failure_of(peer.tasks.EnqueueTask(request, timeout=TIMEOUT_S))
 
 
 async def fail_a_stream(peer):
@@ -58,7 +68,15 @@ def frames_in_cycles():
 
 
 @pytest.mark.parametrize(
-    "end", [fail_a_large_call, fail_a_small_call, fail_a_stream, cancel_a_call, cancel_a_stream]
+    "end",
+    [
+        fail_a_large_call,
+        fail_a_small_call,
+        fail_a_call_in_the_log,
+        fail_a_stream,
+        cancel_a_call,
+        cancel_a_stream,
+    ],
 )
 async def test_no_frame_of_the_port_is_left_in_a_cycle(end):
     gc.collect(0)
