@@ -50,7 +50,15 @@ async def lose(connection):
     await until(lambda: connection.number > number)
 
 
-@pytest.mark.parametrize("end", [leave, lose, Connection.close])
+async def lose_with_unsent_bytes(connection):
+    number, client = connection.number, connection._client
+    client._flusher_task.cancel()  # as if it waited for a server that does not read
+    client._transport._io_writer.transport.abort()
+    await client.publish("news", b"unsent")
+    await until(lambda: connection.number > number)
+
+
+@pytest.mark.parametrize("end", [leave, lose, lose_with_unsent_bytes, Connection.close])
 async def test_a_connection_that_has_ended_is_freed(connection, end):
     async with leaving_no_garbage():
         await leave(connection)  # only new objects are checked

@@ -70,6 +70,11 @@ class _Client(Client):
             if (writer := getattr(self._transport, "_bare_io_writer", None)) is not None:
                 free_transport(writer.transport)
 
+    async def _close(self, status: int, do_cbs: bool = True) -> None:
+        # nats-py ends its subscriptions only after it has written these, which may fail or hang.
+        self._pending, self._pending_data_size = [], 0
+        await super()._close(status, do_cbs)
+
     async def _process_info(self, info: dict[str, Any], initial_connection: bool = False) -> None:
         if info.get("max_payload", 0) > 0:
             self._max_payload = info["max_payload"]
