@@ -1,6 +1,8 @@
 """Measures one peer's memory after waves of clients with TLS: `python -m tests.soak.waves`.
 
-The peer freezes its objects in each wave, which is the worst case.
+The peer freezes its objects in each wave, which is the worst case. The allocator keeps freed memory
+for a while, so single readings differ by 50 MB and more without a leak. The verdict therefore
+compares the highest readings of the first five and the last five waves.
 """
 
 import argparse
@@ -23,7 +25,7 @@ from tests.soak.run import say
 from tests.soak.visitors import visit
 from tests.support.streamed_calls import exchange
 
-WARM_WAVES = 5
+COMPARED_WAVES = 5
 MAX_GROWTH_MB = 10
 REST_S = 1
 
@@ -67,8 +69,8 @@ def main():
         environment = {VARIABLE: transport}
         with Cluster(1, secure=True, program=probe.PROGRAM, environment=environment) as cluster:
             memory_mb = asyncio.run(measure(cluster, options.waves, options.clients))
-        growths_mb.append(memory_mb[-1] - memory_mb[:WARM_WAVES][-1])
-        say(f"{growths_mb[-1]:+.1f} MB since wave {min(WARM_WAVES, options.waves)}")
+        growths_mb.append(max(memory_mb[-COMPARED_WAVES:]) - max(memory_mb[:COMPARED_WAVES]))
+        say(f"{growths_mb[-1]:+.1f} MB since the first waves")
     return int(max(growths_mb) > MAX_GROWTH_MB)
 
 
