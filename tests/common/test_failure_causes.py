@@ -260,6 +260,23 @@ async def test_indented_json_is_grouped_by_its_content():
     ]
 
 
+@pytest.mark.parametrize(
+    ("start", "make", "cause"),
+    [
+        ("E:", lambda name: [{"got": name, "code": "enum"}], 'E: [ … "code": "enum"'),
+        ("no 'essay':", lambda name: {"text": f'"{name}" ' * 99}, "no '…': { …"),
+    ],
+)
+async def test_five_causes_with_different_data_in_indented_json_are_one(start, make, cause):
+    tasks = [failed(f"{start} {json.dumps(make(name), indent=2)}") for name in NAMES]
+    other = failed(f"{start} {json.dumps([{'status': 401}], indent=2)}")
+    joined, _ = await groups_of(other, *tasks)
+    assert (joined.error, joined.count) == (cause, 5)
+    assert [
+        each for each in [other, *tasks] if cause_of(each).has_id(joined.cause.cause_id)
+    ] == tasks
+
+
 async def test_a_name_with_an_apostrophe_joins_the_other_names():
     errors = [failed(f"no file {name!r}") for name in (*NAMES[:4], "O'Brien")]
     assert [each.count for each in await groups_of(*errors)] == [5]
