@@ -45,9 +45,9 @@ VERDICT = """async (isWritable) => {
     return bad + rest;
 }"""
 
-VERDICT_ON_N2 = """async ([writable, seenByLeader, own]) => {
+VERDICT_ON_N2 = """async ([writable, seenByLeader, own, ...gone]) => {
     const { judge, readPeers } = await import("/static/cluster/verdict.js");
-    const members = [{ nodeId: "n1" }, { nodeId: "n2", ...seenByLeader }];
+    const members = [{ nodeId: "n1" }, { nodeId: "n2", ...seenByLeader }, ...gone];
     const a = { nodeId: "n1", leaderId: "n1", writable, peers: members };
     const { bad, rest } = judge(readPeers({ peers: { a, b: { nodeId: "n2", ...own } } }));
     return [bad ?? "", rest];
@@ -431,6 +431,10 @@ async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> Non
         for case, title in [
             ([True, behind, {}], ["", "n2 is catching up, work goes on"]),
             ([False, behind, {}], ["", "n2 is catching up, nothing can be saved yet"]),
+            (
+                [False, behind, {}, {"nodeId": "n3"}],
+                ["n3 is gone", ", n2 is catching up, nothing can be saved yet"],
+            ),
             ([True, behind, full], ["n2 can\u2019t save", ", work goes on"]),
             ([True, {}, no_space], ["The snapshot of n2 does not fit", ", work goes on"]),
         ]:

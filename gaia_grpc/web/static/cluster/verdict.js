@@ -44,7 +44,10 @@ export function judge({ found, living, leader, areReplicas }) {
   const catchingUp = found.filter((each) => each.status && each.isCatchingUp).map((each) => each.nodeId);
   if (!areReplicas && !leader?.writable) {
     if (notStoring.length) return words.storesNothing(notStoring, true);
-    return catchingUp.length ? words.catchingUp(catchingUp, true) : words.noLeader;
+    if (!catchingUp.length) return words.noLeader;
+    const waiting = words.catchingUp(catchingUp, true);
+    // Starting the peer that is gone may end the outage sooner than waiting.
+    return names.length ? { ...words.gone(names), rest: `, ${waiting.rest}`, text: waiting.text } : waiting;
   }
   const other = found.find((each) => each.status?.same_data === false);
   if (other) return areReplicas ? words.replicasDiffer : words.otherData(other.nodeId);
