@@ -9,14 +9,23 @@ from gaia_grpc.files.questions.sets import ImportedSet, read_set
 from tests.compat.calls import Peer, differences
 from tests.compat.doors import meaning_of, open_doors, shape_of
 from tests.compat.interface import unpack
-from tests.compat.releases import HERE, WITH_SETS, Stored, read_json, releases_with
+from tests.compat.releases import (
+    HERE,
+    WITH_DOORS,
+    WITH_SETS,
+    Stored,
+    in_ci_for_oldest_and_newest,
+    read_json,
+)
 from tests.support.doors import PUBLISH, batch, fetch
 
 pytestmark = pytest.mark.e2e
 with_sets = pytest.mark.parametrize("release", WITH_SETS, indirect=True, scope="module")
+# 0.4.0 is the oldest release whose devices have joined.
+with_doors = in_ci_for_oldest_and_newest("release", WITH_DOORS, "0.4.0")
 
 
-@pytest.fixture(scope="module", params=releases_with("doors.tar.xz"))
+@pytest.fixture(scope="module", params=WITH_DOORS)
 def release(request):
     return request.param
 
@@ -51,12 +60,14 @@ def test_a_doors_file_means_what_it_meant(folder, recorded):
     assert list(differences(recorded["meaning"], meaning_of(folder / "doors.toml"))) == []
 
 
+@with_doors
 async def test_an_lms_finds_the_key_that_it_knows(doors, recorded):
     assert recorded["lti_keys"]["keys"]
     now = (await fetch(doors.web, "/lti/keys", method="GET")).json
     assert list(differences(recorded["lti_keys"], now)) == []
 
 
+@with_doors
 async def test_the_socket_has_every_topic_and_action_with_their_fields(doors, recorded):
     messages, shapes = zip(*recorded["messages"], strict=True)
     welcome, *answers = await doors.talk(messages)
@@ -69,6 +80,7 @@ async def test_the_socket_has_every_topic_and_action_with_their_fields(doors, re
     assert found == []
 
 
+@with_doors
 async def test_every_route_answers_as_it_did(doors, recorded):
     found = []
     for request, then in recorded["requests"]:
@@ -76,6 +88,7 @@ async def test_every_route_answers_as_it_did(doors, recorded):
     assert found == []
 
 
+@with_doors
 async def test_a_pass_still_sends_the_metrics_of_its_student(doors, recorded):
     for ids, _, passed in recorded["passes"]:
         answer = await fetch(doors.web, PUBLISH, batch(), passed)
@@ -86,12 +99,13 @@ async def test_a_pass_still_sends_the_metrics_of_its_student(doors, recorded):
         assert (window["classroom_id"], window["accepted_total"]) == (ids["classroomId"], 1)
 
 
+@with_doors
 async def test_a_new_pass_has_the_holder_under_which_browsers_have_stored(doors, recorded):
     for ids, school, passed in recorded["passes"]:
         assert (await doors.get_pass(ids, school)).split(".")[1] == passed.split(".")[1]
 
 
-@with_sets
+@in_ci_for_oldest_and_newest("release", WITH_SETS)
 async def test_a_device_that_has_joined_goes_on_with_its_pass_or_its_ticket(doors, recorded):
     joined = recorded["joined"]
     code = doors.draw_code(joined["hold"]["classroom_id"])

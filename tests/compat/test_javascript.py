@@ -328,7 +328,7 @@ async def assert_page_goes_on_after_an_upgrade(lesson, folder, way):
     assert (answer.student_id, answer.text) == (carla, "That it floats")
 
 
-@pytest.mark.parametrize("folder", WITH_SETS, indirect=True, scope="module")
+@in_ci_for_oldest_and_newest("folder", WITH_SETS)
 async def test_the_students_page_goes_on_where_that_of_a_release_stopped(lesson, folder):
     await assert_page_goes_on_after_an_upgrade(lesson, folder, "code")
 

@@ -15,6 +15,7 @@ from tests.compat.releases import (
     SecureCluster,
     Stored,
     in_ci_for_oldest_and_newest,
+    oldest_and_newest_in_ci,
     read_json,
     wait_for_level_of_today,
 )
@@ -24,7 +25,7 @@ from tests.support.doors import fetch
 pytestmark = pytest.mark.e2e
 
 
-@pytest.fixture(scope="module", params=WITH_LINKS)
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(WITH_LINKS))
 def stored(request, tmp_path_factory):
     made = Stored.unpack(request.param, "secure.tar.xz", tmp_path_factory.mktemp("secure"))
     unpack(HERE / made.release / "doors.tar.xz", made.folder / "doors")

@@ -18,7 +18,8 @@ CI runs every kind of test, and `make long` adds these repetitions:
 - Rolling upgrades: CI starts from the oldest and the newest release, `make long` from every one.
 - Releases in between: CI opens the stored data of each, and asks the leader. `make long` also asks
   the followers, and adds their commands' JSON, the recorded calls of their roles,
-  the restore of their sealed backups at today's level, and further tests in a browser.
+  the restore of their sealed backups at today's level and of their flows, their recorded HTTP
+  calls and printed links, and further tests in a browser.
 - Pages: CI checks the accessibility of each page narrow and dark, and of the board and the
   operator's overview also wide and light. `make long` checks both for all, and calls each RPC in
   all encodings of connect-web.
@@ -109,6 +110,12 @@ def pytest_addoption(parser):
         metavar="FOLDER",
         help="leave out the quick tests in this folder, because another run has them",
     )
+    parser.addoption(
+        "--passed",
+        type=Path,
+        metavar="FILE",
+        help="that run's output with -rp: --only-slow then leaves out only what has passed in it",
+    )
 
 
 def pytest_configure(config):
@@ -183,14 +190,24 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker(pytest.mark.slow)
     if is_quick(config):
         deselect(config, items, lambda item: item.get_closest_marker("slow"))
-    if folders := tuple(f"{each.rstrip('/')}/" for each in config.option.only_slow):
-        deselect(
-            config,
-            items,
-            lambda item: item.nodeid.startswith(folders) and not item.get_closest_marker("slow"),
-        )
+    if config.option.only_slow:
+        deselect(config, items, in_other_run(config.option, items).__contains__)
     if not runs_repetitions(config):
         deselect(config, items, lambda item: item.get_closest_marker("long"))
+
+
+def in_other_run(option, items):
+    """Returns the tests that `--only-slow` leaves out."""
+    folders = tuple(f"{each.rstrip('/')}/" for each in option.only_slow)
+    quick = {
+        item
+        for item in items
+        if item.nodeid.startswith(folders) and not item.get_closest_marker("slow")
+    }
+    if option.passed is None:
+        return quick
+    lines = set(option.passed.read_text(encoding="utf-8", errors="replace").splitlines())
+    return {item for item in quick if f"PASSED {item.nodeid}" in lines}
 
 
 def deselect(config, items, is_left_out):
