@@ -1,6 +1,7 @@
 """The package `gaia-node`, installed from `npm pack` in an empty folder, on real peers."""
 
 import asyncio
+import fcntl
 import itertools
 import json
 import shlex
@@ -10,6 +11,7 @@ import subprocess
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from pathlib import Path
 
 import pytest
 from cryptography import x509
@@ -98,8 +100,19 @@ pytestmark = pytest.mark.timeout(TIMEOUT_S)
 
 
 @pytest.fixture(scope="module")
-def app(tmp_path_factory):
-    """A folder with the package, and with the programs, whose types are checked against it."""
+def app(tmp_path_factory, pytestconfig):
+    """The folder of `build_app`. All modules and processes of a run share one."""
+    own = tmp_path_factory.getbasetemp()
+    note = (own.parent if hasattr(pytestconfig, "workerinput") else own) / "node-app.txt"
+    with note.open("a") as file:
+        fcntl.flock(file, fcntl.LOCK_EX)
+        if not note.read_text():
+            note.write_text(str(build_app(tmp_path_factory)))
+        return Path(note.read_text())
+
+
+def build_app(tmp_path_factory):
+    """Returns a folder with the programs, whose types are checked against the package."""
     tools = node_modules()
     if not any(PACKAGE.glob("node_modules/.installed-*")):
         pytest.skip("needs the packages of js/node/package.json: run `make js-tools`")
