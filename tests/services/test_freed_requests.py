@@ -37,7 +37,7 @@ async def fail_a_stream(peer):
     await failure_of(peer.tasks.WatchTasks(request, timeout=TIMEOUT_S))
 
 
-async def cancel_a_call(peer):
+async def cancel_a_call(peer, payload=LARGE):
     arrived = asyncio.Event()
 
     async def never_commit(*_, **__):
@@ -45,9 +45,13 @@ async def cancel_a_call(peer):
         await asyncio.Event().wait()
 
     peer.node._propose = never_commit
-    call = peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="grade", payload=LARGE))
+    call = peer.tasks.EnqueueTask(task_pb2.EnqueueTaskRequest(task_type="grade", payload=payload))
     await arrived.wait()
     call.cancel()
+
+
+async def cancel_a_small_call(peer):
+    await cancel_a_call(peer, b"")
 
 
 async def cancel_a_stream(peer):
@@ -56,12 +60,17 @@ async def cancel_a_stream(peer):
     watch.cancel()
 
 
-def frames_in_cycles():
-    """Looks only at the objects that were made since the last collection."""
+def sources_of_cycles():
+    """Returns the modules and names of the frames and objects made since the last collection."""
     gc.set_debug(gc.DEBUG_SAVEALL)
     try:
         gc.collect(0)
-        return [each.f_code for each in gc.garbage if isinstance(each, FrameType)]
+        return [
+            (each.f_globals["__name__"], each.f_code.co_qualname)
+            if isinstance(each, FrameType)
+            else (str(type(each).__module__), type(each).__name__)
+            for each in gc.garbage
+        ]
     finally:
         gc.set_debug(0)
         gc.garbage.clear()
@@ -75,17 +84,18 @@ def frames_in_cycles():
         fail_a_call_in_the_log,
         fail_a_stream,
         cancel_a_call,
+        cancel_a_small_call,
         cancel_a_stream,
     ],
 )
-async def test_no_frame_of_the_port_is_left_in_a_cycle(end):
+async def test_nothing_of_the_port_is_left_in_a_cycle(end):
     gc.collect(0)
     gc.disable()
     try:
         async with serve_peer() as peer:
             await end(peer)
             await eventually(lambda: not peer.port.calls.is_busy)
-        left = frames_in_cycles()
+        left = sources_of_cycles()
     finally:
         gc.enable()
-    assert not [code.co_qualname for code in left if "/gaia_grpc/services/" in code.co_filename]
+    assert not [name for module, name in left if module.startswith("gaia_grpc.services.")]

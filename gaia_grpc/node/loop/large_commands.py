@@ -23,7 +23,7 @@ from collections.abc import Callable
 
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.errors import OverloadedError
+from gaia_grpc.errors import GaiaError, OverloadedError
 from gaia_grpc.node.api import Applied
 from gaia_grpc.node.loop.applier import ProposalDroppedError
 from gaia_grpc.node.loop.pending import Proposal
@@ -98,8 +98,11 @@ class LargeCommands:
         self.size_bytes -= len(proposal.command)
         if task.cancelled():
             proposal.future.cancel()
-        elif (error := task.exception()) is not None and not proposal.future.done():
-            proposal.future.set_exception(error)
+        elif (error := task.exception()) is not None:
+            if isinstance(error, GaiaError | ProposalDroppedError):
+                error.__traceback__ = None  # its frames hold the command, and futures that hold it
+            if not proposal.future.done():
+                proposal.future.set_exception(error)
 
     async def _send(self, number: int, proposal: Proposal) -> None:
         command = proposal.command
