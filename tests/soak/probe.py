@@ -29,6 +29,9 @@ def answer(number, _):
         gc.set_debug(0)
     garbage = Counter(type(each).__name__ for each in gc.garbage)
     gc.garbage.clear()
+    if garbage:  # the peer has frozen it again, if the collection was long
+        gc.unfreeze()
+        gc.collect()
     os.write(sys.stderr.fileno(), f"PROBE {json.dumps(garbage)}\n".encode())
 
 

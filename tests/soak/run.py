@@ -100,6 +100,13 @@ async def come_and_go(cluster, users):
             await asyncio.sleep(VISIT_S)
 
 
+async def forget_garbage_of_start(cluster):
+    """A starting peer freezes what is left of the calls that came too early, however many."""
+    for name in cluster.node_ids:
+        await probe.thaw(cluster.peer(name))
+        await probe.freeze(cluster.peer(name))
+
+
 async def check_garbage(cluster, users):
     garbage = Counter()
     for name in cluster.node_ids:
@@ -155,6 +162,7 @@ async def use(cluster, users):
 async def soak(minutes, megabytes_per_s, seed=1):
     """Returns the faults, and the counts of what the users did."""
     with Cluster(3, program=CAPPED) as cluster:
+        await forget_garbage_of_start(cluster)
         users = people.Users(cluster, minutes * 60, seed, megabytes_per_s)
         try:
             async with asyncio.timeout(minutes * 60 + OVERTIME_S):
