@@ -46,10 +46,12 @@ def shared_worker(chosen):
 
 def test_a_test_only_enqueues(awaited_report, no_leaks):
     mark.enqueue_blocking("left behind", idempotency_key="essay-1")
+    mark.enqueue_blocking("to be looked up", idempotency_key="essay-3")
     left.append(mark.enqueue_blocking("with another key", idempotency_key="essay-2"))
 
 
 def test_the_next_worker_gets_neither_task_nor_key(chosen, awaited_report, gaia_worker):
+    assert mark.find_blocking("essay-3") is None
     handle = mark.enqueue_blocking("a new essay", idempotency_key="essay-1")
     worker = gaia_worker(app, concurrency=1)
     assert handle.result_blocking(timeout=60) == 3
