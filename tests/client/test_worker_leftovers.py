@@ -263,7 +263,7 @@ async def test_the_variables_of_a_failed_handler_are_freed_without_a_collection(
     app, references = App(), []
     asyncio.get_running_loop().set_default_executor(DefaultExecutor(print))
     monkeypatch.setattr("gaia_grpc.client.attempts.LOG.disabled", True)  # pytest keeps records
-    monkeypatch.setattr("gaia_grpc.client._handlers._sqlalchemy._has_open_transaction", bool)
+    monkeypatch.setattr("gaia_grpc.client._handlers._sqlalchemy._open_transactions", list)
 
     def mark(_: None = None) -> None:
         essay = Essay()

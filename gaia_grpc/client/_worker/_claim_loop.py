@@ -208,7 +208,7 @@ class ClaimLoop(AbandonedHandlers):
         if (handler := attempt.still_running) is not None:
             self._abandon(attempt, handler)
         elif attempt.drop_outcome():
-            current_pool.get().collector.request()
+            current_pool.get().collector.request(attempt.began_s)
         self._slot_free.set()
         if not running.cancelled() and (error := running.exception()) is not None:
             self.counters.note(error)
