@@ -42,6 +42,9 @@ def failed(error, error_type="", task_type="mark", **fields):
         ("401, message='Unauthorized'", "401, message='Unauthorized'"),
         ("Busy: 503 Service Unavailable", "Busy: 503 Service Unavailable"),
         ("404 rows are lost: 200, or 300", "… rows are lost: …, or …"),
+        ("no {'essay': 412, 'code': 429, 'part': 2}", "no {'essay': …, 'code': 429, 'part': …}"),
+        ("got: 503, message='Busy'", "got: 503, message='Busy'"),
+        ("returned 450 rows, returned 503 status", "returned … rows, returned 503 status"),
         (
             "<AioRpcError of RPC that terminated with:\n\tstatus = StatusCode.UNAVAILABLE\n\tmore",
             "RPC failed with StatusCode.UNAVAILABLE",
@@ -264,6 +267,7 @@ async def test_indented_json_is_grouped_by_its_content():
     ("start", "make", "cause"),
     [
         ("E:", lambda name: [{"got": name, "code": "enum"}], 'E: [ … "code": "enum"'),
+        ("E:", lambda name: {"code": f"{name} = 1", "type": "py"}, 'E: { … "type": "py"'),
         ("no 'essay':", lambda name: {"text": f'"{name}" ' * 99}, "no '…': { …"),
     ],
 )
@@ -275,6 +279,17 @@ async def test_five_causes_with_different_data_in_indented_json_are_one(start, m
     assert [
         each for each in [other, *tasks] if cause_of(each).has_id(joined.cause.cause_id)
     ] == tasks
+
+
+async def test_each_id_selects_its_group_if_node_wraps_only_the_long_objects():
+    wrapped = [failed(f"no {{\n  who: '{name}'\n}}") for name in NAMES]
+    tasks = [*wrapped, failed("no { who: 'anna' }")]
+    for group in await groups_of(*tasks):
+        assert group.count == sum(cause_of(each).has_id(group.cause.cause_id) for each in tasks)
+
+
+def test_only_the_start_of_long_indented_json_is_read():
+    assert len(main_line(json.dumps(["a word"] * 300, indent=2))) == 2 * MAX_CHARACTERS
 
 
 async def test_a_name_with_an_apostrophe_joins_the_other_names():
