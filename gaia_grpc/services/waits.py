@@ -101,6 +101,8 @@ class Waits(Generic[Granted]):
         except asyncio.CancelledError:
             task.add_done_callback(self._caller_left)
             raise
+        finally:
+            del task  # its error refers to this frame
 
     @contextmanager
     def _measuring(self) -> Iterator[None]:

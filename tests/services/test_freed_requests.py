@@ -2,12 +2,15 @@
 
 import asyncio
 import gc
-from types import FrameType
+from contextlib import suppress
+from types import FrameType, SimpleNamespace
 
 import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.errors import OutcomeUnknownError
+from gaia_grpc.services.waits import Waits
+from tests.support.freezing import freeze, leaving_no_garbage
 from tests.support.served_peer import TIMEOUT_S, eventually, failure_of, serve_peer
 
 LARGE = bytes(100_000)
@@ -99,3 +102,14 @@ async def test_nothing_of_the_port_is_left_in_a_cycle(end):
     finally:
         gc.enable()
     assert not [name for module, name in left if module.startswith("gaia_grpc.services.")]
+
+
+async def test_a_wait_whose_command_fails_is_freed():
+    async def lose_the_leader():
+        freeze()
+        raise OutcomeUnknownError("the leader changed")
+
+    waits = Waits(SimpleNamespace(consensus=SimpleNamespace(default_timeout_ms=5_000)), None)
+    async with leaving_no_garbage():
+        with suppress(OutcomeUnknownError):
+            await waits.submit(lose_the_leader(), repeatable=True)
