@@ -18,6 +18,7 @@ from pathlib import Path
 import pytest
 
 from tests.cli.init.school import NAME, Done
+from tests.support.shared_bytecode import share_bytecode
 from tests.systemd.image import CACHE, TIMEOUT_S, build_debian, run
 
 KEEPER = """
@@ -29,6 +30,7 @@ find "$@" -depth -type d -exec rmdir {} +
 VARIABLES = (
     "HOME=/root", "LANG=C.UTF-8", "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
     "PIP_NO_INDEX=1", "PIP_FIND_LINKS=/srv/wheels", "SYSTEMD_PAGER=",
+    "PYTHONPATH=/srv/bytecode",
 )  # fmt: skip
 PATIENCE_S = 180
 POLL_S, MAX_POLL_S = 0.5, 5.0
@@ -94,10 +96,12 @@ def open_network(folder):
 
 
 class Network:
-    """Three machines on a bridge. `folder` has what they all see: share, origin and inputs."""
+    """Three machines on a bridge. `folder` has what all see: share, origin, inputs, bytecode."""
 
     def __init__(self, folder, holder, cgroups):
         self.folder, self.cgroups, self.debian = folder, cgroups, build_debian()
+        (folder / "bytecode").mkdir()
+        share_bytecode(folder / "bytecode")
         self.inside = ("nsenter", f"--target={holder}", "--mount", "--net", "--pid")
         self.machines = [Machine(self, number) for number in (1, 2, 3)]
         self.try_("ip link add bridge0 up type bridge")
@@ -154,6 +158,7 @@ class Machine:
             "--resolv-conf=off", "--timezone=off", "--link-journal=no",
             "--drop-capability=CAP_SYS_TIME", f"--network-namespace-path=/run/netns/{self.name}",
             f"--bind={network.folder}/share:/srv/share", f"--bind-ro={CACHE}/wheels:/srv/wheels",
+            f"--bind={network.folder}/bytecode:/srv/bytecode",
             f"--bind-ro={network.folder}/origin:/srv/origin",
             f"--bind-ro={network.folder}/inputs:/srv/inputs",
         )  # fmt: skip

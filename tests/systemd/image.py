@@ -1,5 +1,6 @@
 """What the containers boot and install from: Debian, wheels, and a repository of the versions."""
 
+import fcntl
 import hashlib
 import shutil
 import subprocess
@@ -20,6 +21,7 @@ SUITE, PYTHON = "bookworm", "3.11"
 RELEASES = dict(reversed(few([("0.3.0", "f9eb1102"), ("0.2.0", "c36acfa")], 1)))
 """From which machines are upgraded, the oldest first."""
 TODAY = "today"
+PINNED = "deploy/requirements.txt"
 TIMEOUT_S = 900
 
 
@@ -74,22 +76,34 @@ def make_repository(folder, releases=RELEASES, wheels=CACHE / "wheels", python=P
     names = run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT)
     pack = ("tar", "--create", "--null", "--ignore-failed-read", "--files-from=-")
     archives[TODAY] = run(*pack, cwd=ROOT, input=names)
+    download_wheels(ROOT / PINNED, wheels, python)  # releases seldom need further ones
     for tag, archive in archives.items():
         run(*own, "rm", "-r", "--quiet", "--ignore-unmatch", ".")
         run("tar", "--extract", "--no-same-owner", cwd=folder, input=archive)
-        _download_wheels(folder / "deploy/requirements.txt", wheels, python)
+        download_wheels(folder / PINNED, wheels, python)
         run(*own, "add", "--all", "--force")
         run(*own, "commit", "--quiet", "--no-gpg-sign", "--message", tag)
         run(*own, "tag", "--no-sign", tag)
     return list(archives)
 
 
-def _download_wheels(requirements, wheels, python):
-    """The containers have no way out, so their pip reads a folder."""
-    for wanted in (("--require-hashes", "--no-deps", "-r", requirements), ("hatchling",)):
-        key = requirements.read_bytes() if requirements in wanted else wanted[0].encode()
-        done = wheels / f".{hashlib.sha256(key).hexdigest()}"
-        if not done.exists():
-            pip = (sys.executable, "-m", "pip", "download", "--dest", done.parent)
-            run(*pip, "--python-version", python, "--only-binary=:all:", *wanted)
-            done.touch()
+def download_wheels(requirements=ROOT / PINNED, wheels=CACHE / "wheels", python=PYTHON):
+    """Returns a folder with the wheels of these pinned requirements, and of hatchling.
+
+    The containers have no way out, so their pip reads a folder. Reading the index is most of
+    pip's work, so it is asked only if the folder lacks a wheel.
+    """
+    wheels.mkdir(parents=True, exist_ok=True)
+    pip = (sys.executable, "-m", "pip", "download", "--dest", wheels)
+    pip += ("--python-version", python, "--only-binary=:all:")
+    with (wheels / ".lock").open("a") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        for wanted in (("--require-hashes", "--no-deps", "-r", requirements), ("hatchling",)):
+            key = requirements.read_bytes() if requirements in wanted else wanted[0].encode()
+            done = wheels / f".{python}-{hashlib.sha256(key).hexdigest()}"
+            if not done.exists():
+                offline = (*pip, "--no-index", "--find-links", wheels, *wanted)
+                if subprocess.run(offline, capture_output=True, timeout=TIMEOUT_S).returncode:
+                    run(*pip, *wanted)
+                done.touch()
+    return wheels
