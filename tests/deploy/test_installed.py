@@ -5,10 +5,12 @@ Each test fills a virtual environment from PyPI.
 
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
 import sys
+import sysconfig
 import tomllib
 from contextlib import contextmanager
 
@@ -21,6 +23,8 @@ from tests.cli.test_up import READY, free_base_port
 from tests.deploy.readers import DEPLOY, ROOT
 from tests.support.patience import PATIENCE_S
 from tests.support.ports import free_port
+from tests.support.shared_bytecode import share_bytecode
+from tests.systemd.image import download_wheels
 
 pytestmark = pytest.mark.timeout(1_200)
 
@@ -33,7 +37,7 @@ REFERENCE = "Ice is less dense than water."
 class Installation:
     """A virtual environment in a folder, from which nothing leads to the checkout."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, bytecode):
         self.folder, self.venv = folder, folder / "venv"
         foreign = (
             "GAIA_",
@@ -46,10 +50,10 @@ class Installation:
         self.variables = {k: v for k, v in os.environ.items() if not k.startswith(foreign)}
         self.variables |= {"PYTHONUNBUFFERED": "1", "UV_PYTHON_DOWNLOADS": "never"}
         self.variables["PIP_COMPILE"] = "0"  # most modules are never loaded
+        self.variables["PYTHONPATH"] = str(bytecode)
 
     def create(self):
         self.run(sys.executable, "-m", "venv", "--without-pip", self.venv)
-        return self
 
     def pip(self, *words):
         return self.run(sys.executable, "-m", "pip", "--python", self.venv, *words)
@@ -136,6 +140,17 @@ def check_up(installed):
 
 
 @pytest.fixture(scope="module")
+def bytecode(tmp_path_factory):
+    return share_bytecode(tmp_path_factory.mktemp("bytecode"))
+
+
+@pytest.fixture
+def installed(tmp_path, bytecode):
+    """It is still empty, and has no virtual environment."""
+    return Installation(tmp_path, bytecode)
+
+
+@pytest.fixture(scope="module")
 def wheel(tmp_path_factory):
     folder = tmp_path_factory.mktemp("wheel")
     build = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", folder]
@@ -144,9 +159,13 @@ def wheel(tmp_path_factory):
     return path
 
 
-def test_the_demos_and_a_local_cluster_work_outside_the_checkout(wheel, tmp_path):
-    installed = Installation(tmp_path).create()
-    installed.pip("install", f"gaia-grpc[web] @ {wheel.as_uri()}")
+def test_the_demos_and_a_local_cluster_work_outside_the_checkout(installed, wheel, uv):
+    installed.create()
+    wanted = f"gaia-grpc[web] @ {wheel.as_uri()}"
+    if not os.environ.get("GAIA_LONG"):  # uv gets the dependencies in a fraction of pip's time
+        installed.run(uv, "pip", "install", "--python", installed.venv, wanted)
+        installed.run(uv, "pip", "uninstall", "--python", installed.venv, "gaia-grpc")
+    installed.pip("install", wanted)
     assert (installed.venv / "share/gaia/prometheus/gaia.rules.yml").exists()
     check_web_demo(installed)
     if (ROOT / ".git").exists():
@@ -158,12 +177,14 @@ def test_the_demos_and_a_local_cluster_work_outside_the_checkout(wheel, tmp_path
 
 @pytest.fixture(scope="module")
 def uv(tmp_path_factory):
+    if (of_ci := ROOT / ".cache/uv/bin/uv").exists():
+        return of_ci
     folder = tmp_path_factory.mktemp("uv")
     subprocess.run([sys.executable, "-m", "pip", "install", "--target", folder, "uv"], check=True)
     return folder / "bin/uv"
 
 
-def install_lowest(folder, wheel, uv_program, extras=()):
+def install_lowest(installed, wheel, uv_program, extras=()):
     """Installs the lowest direct dependencies; fails if a lower bound can't be installed.
 
     With extras, only their own bounds must hold: they may need newer basic dependencies.
@@ -174,22 +195,21 @@ def install_lowest(folder, wheel, uv_program, extras=()):
         [bound] = [Version(each.version) for each in wanted.specifier if each.operator == ">="]
         caps.append(f"{wanted.name}<{bound.major}.{bound.minor + 1}")
     # Without caps, uv raises a package silently if that suits another one that it chose before.
-    (folder / "caps.txt").write_text("\n".join(caps))
-    installed = Installation(folder).create()
+    (installed.folder / "caps.txt").write_text("\n".join(caps))
+    installed.create()
     uv = (uv_program, "pip", "install", "--python", installed.venv)
     lowest = ("--resolution", "lowest-direct", "-c", "caps.txt", "-r", ROOT / "pyproject.toml")
     installed.run(*uv, *lowest, *(f"--extra={name}" for name in extras))
     installed.run(*uv, "--no-deps", wheel)
-    return installed
 
 
-def test_the_demo_works_on_the_lowest_versions(wheel, uv, tmp_path):
-    installed = install_lowest(tmp_path, wheel, uv)
+def test_the_demo_works_on_the_lowest_versions(installed, wheel, uv):
+    install_lowest(installed, wheel, uv)
     check_demo(installed, "--secure")
 
 
-def test_the_extras_work_on_their_lowest_versions(wheel, uv, tmp_path):
-    installed = install_lowest(tmp_path, wheel, uv, EXTRAS_OF_USERS)
+def test_the_extras_work_on_their_lowest_versions(installed, wheel, uv):
+    install_lowest(installed, wheel, uv, EXTRAS_OF_USERS)
     check_up(installed)
     with installed.running(
         READY, "up", "--secure", "--data-dir", "secure", "--base-port", free_base_port(),
@@ -201,16 +221,21 @@ def test_the_extras_work_on_their_lowest_versions(wheel, uv, tmp_path):
     installed.python("-c", f"import {modules}")
 
 
-def test_the_installation_of_the_dockerfile_works_with_the_files_that_it_copies(tmp_path):
+def test_the_installation_of_the_dockerfile_works_with_the_files_that_it_copies(
+    installed, tmp_path
+):
     text = (DEPLOY / "docker/Dockerfile").read_text().replace("\\\n", "")
     for names in re.findall(r"^COPY (?!--from)(.*) \S+$", text, re.M):
         for name in names.split():
             copy = shutil.copytree if (ROOT / name).is_dir() else shutil.copy
             copy(ROOT / name, tmp_path / name)
-    installed = Installation(tmp_path)
     installed.variables["EXTRAS"] = "traces,nats"
-    [script] = re.findall(r"^RUN python (.*)", text, re.M)
-    installed.run("sh", "-c", f'"$0" {script}'.replace("/opt/gaia", "venv"), sys.executable)
+    [script] = re.findall(r"^RUN python (.*)", text.replace("/opt/gaia", "venv"), re.M)
+    # The pinned wheels are downloaded once for all tests. pip still checks their hashes.
+    wheels = download_wheels(python=sysconfig.get_python_version())
+    offline = shlex.join(("--no-index", "--find-links", str(wheels)))
+    script = script.replace("--require-hashes", f"--require-hashes {offline}")
+    installed.run("sh", "-c", f'"$0" {script}', sys.executable)
     shutil.rmtree(tmp_path / "gaia_grpc")
     installed.python("-c", "import nats, opentelemetry.sdk")
     check_up(installed)

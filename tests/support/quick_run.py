@@ -20,6 +20,7 @@ CI runs every kind of test, and `make long` adds these repetitions:
   the followers, and adds their commands' JSON, the recorded calls of their roles,
   the restore of their sealed backups at today's level and of their flows, their recorded HTTP
   calls and printed links, and further tests in a browser.
+- Installations: CI lets uv fetch the dependencies of the wheel, `make long` leaves all to pip.
 - Pages: CI checks the accessibility of each page narrow and dark, and of the board and the
   operator's overview also wide and light. `make long` checks both for all, and calls each RPC in
   all encodings of connect-web.
