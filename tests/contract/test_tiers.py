@@ -62,3 +62,20 @@ def test_only_slow_leaves_out_the_quick_tests_of_its_folder_alone(tmp_path):
         ("states", "first"),
         ("states", "repetition"),
     ]
+
+
+@pytest.mark.slow
+def test_only_slow_runs_the_tests_that_the_other_run_has_not_passed(tmp_path):
+    (tmp_path / "state").mkdir()
+    (tmp_path / "state/test_some.py").write_text(f"{TESTS}def test_first_again(): pass")
+    (tmp_path / "other.log").write_text("PASSED state/test_some.py::test_first_again\n")
+    done = subprocess.run(
+        [*PYTEST, "--all", "--only-slow=state", "--passed=other.log"],
+        cwd=tmp_path,
+        env=os.environ | VARIABLES | {"GAIA_LONG": ""},
+        capture_output=True,
+        text=True,
+        timeout=PATIENCE_S,
+        check=True,
+    )
+    assert re.findall(r"PASSED \S+::test_(\w+)", done.stdout) == ["first"]
