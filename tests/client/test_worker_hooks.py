@@ -9,8 +9,10 @@ from contextlib import asynccontextmanager, contextmanager, nullcontext
 import pytest
 
 from gaia_grpc.app import App
-from gaia_grpc.client import Fail, Worker, current_job
+from gaia_grpc.client import Fail, Pause, Release, Retry, Worker, current_job
 from gaia_grpc.client._handlers import _lifespan
+from gaia_grpc.client._handlers._hooks import Hook, await_within
+from gaia_grpc.client.jobs import _Suspend
 from gaia_grpc.errors import AlreadyExistsError, ConfigError
 from tests.client.worker_queue import Queue
 
@@ -145,6 +147,49 @@ async def test_a_hook_can_replace_an_error_but_not_suppress_it(
     replaced, kept = await outcomes(worker, queue)
     assert replaced == "failed t1 hopeless True"
     assert kept.startswith("failed t2 ZeroDivisionError")
+
+
+async def raised_within(hook, error):
+    async def handler():
+        raise error
+
+    with pytest.raises(Exception) as raised:  # noqa: PT011
+        await await_within([Hook(hook, "job")], None, handler)
+    return raised.value
+
+
+OUTCOMES = [_Suspend(), Release(), Pause(after=5), Fail("no"), Retry(after=5)]
+
+
+@pytest.mark.parametrize("error", [*OUTCOMES, KeyError(), ExceptionGroup("own", [Fail()])])
+async def test_the_task_groups_of_a_hook_do_not_hide_how_the_handler_ends(error):
+    async def hook(job):
+        async with asyncio.TaskGroup(), asyncio.TaskGroup():
+            yield
+
+    assert await raised_within(hook, error) is error
+
+
+@pytest.mark.parametrize("outcome", OUTCOMES)
+async def test_a_hook_can_replace_an_error_inside_its_task_group(outcome):
+    async def hook(job):
+        async with asyncio.TaskGroup():
+            try:
+                yield
+            except KeyError:
+                raise outcome from None
+
+    assert await raised_within(hook, KeyError()) is outcome
+
+
+async def test_an_error_in_the_task_group_of_a_hook_is_not_lost_beside_a_wait():
+    async def hook(job):
+        try:
+            yield
+        except Release as error:
+            raise ExceptionGroup("both", [error, KeyError()]) from None
+
+    assert len((await raised_within(hook, _Suspend())).exceptions) == 2
 
 
 async def test_a_plain_hook_also_covers_the_coroutine_of_a_decorated_handler(worker, queue):

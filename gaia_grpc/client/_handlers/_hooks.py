@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import AsyncExitStack, ExitStack, asynccontextmanager, contextmanager
 from typing import Any, TypeVar
 
+from gaia_grpc.client.jobs import Fail, Release, Retry
 from gaia_grpc.errors import ConfigError
 
 AnyHook = TypeVar("AnyHook", bound=Callable[..., Any])
@@ -101,13 +102,29 @@ async def await_within(
     """Awaits the call within the hooks, all of which run on the loop."""
     if not hooks:
         return await call()
-    async with AsyncExitStack() as stack:
-        if hooks[0].is_async:
-            await stack.enter_async_context(hooks[0].manager(job))
-        else:
-            stack.enter_context(hooks[0].manager(job))
-        try:
-            return await await_within(hooks[1:], job, call)
-        except BaseException as error:
-            await stack.__aexit__(type(error), error, error.__traceback__)
+    inner: BaseException | None = None
+    try:
+        async with AsyncExitStack() as stack:
+            if hooks[0].is_async:
+                await stack.enter_async_context(hooks[0].manager(job))
+            else:
+                stack.enter_context(hooks[0].manager(job))
+            try:
+                return await await_within(hooks[1:], job, call)
+            except BaseException as error:
+                inner = error
+                await stack.__aexit__(type(error), error, error.__traceback__)
+                raise
+    except ExceptionGroup as group:
+        if (outcome := _only_outcome(group, inner)) is None:
             raise
+    finally:
+        inner = None  # its traceback has this frame
+    raise outcome
+
+
+def _only_outcome(error: Exception, inner: BaseException | None) -> Exception | None:
+    """Returns what a hook's `TaskGroup` has wrapped, if that alone says how the attempt ends."""
+    while error is not inner and isinstance(error, ExceptionGroup) and len(error.exceptions) == 1:
+        error = error.exceptions[0]
+    return error if error is inner or isinstance(error, Fail | Retry | Release) else None
