@@ -3,13 +3,14 @@
 import asyncio
 from datetime import timedelta
 from typing import Annotated
+from unittest.mock import patch
 
 import pytest
 from pydantic import Field
 
 from gaia_grpc.app import After, App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Fail, Retry
-from gaia_grpc.client._typed import _local, _open_waits
+from gaia_grpc.client._typed import _local, _open_waits, _order
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from tests.client import timer_shapes
 from tests.support.virtual_time import in_virtual_time
@@ -318,3 +319,24 @@ async def test_a_flow_that_can_not_start_over_never_continues_on_undone_steps(is
         with pytest.raises(Fail, match=r"^not paid; .*can't discard signals.*--from-start"):
             await attempt(body, store, signals={verdict: "good"})
     assert calls == ["reserve", "charge", "release"]
+
+
+async def test_a_run_records_each_ended_wait_once_and_its_waits_share_their_pauses():
+    count, ended = 20, []
+
+    async def nap(hours):
+        await sleep(f"nap-{hours}", hours * 3_600)
+        ended.append(hours)
+
+    async def body():
+        ended.clear()
+        await asyncio.gather(*map(nap, range(count, 0, -1)))
+        return ended
+
+    with (
+        patch.object(_order.Order, "record", autospec=True, side_effect=_order.Order.record) as new,
+        patch.object(asyncio, "sleep", wraps=asyncio.sleep) as pauses,
+    ):
+        assert await attempt(body) == list(range(1, count + 1))
+    assert new.call_count == sum(range(count + 1))
+    assert pauses.call_count < count * count * _order.ITERATIONS_BETWEEN_TURNS

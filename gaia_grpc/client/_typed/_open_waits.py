@@ -37,6 +37,7 @@ class OpenWaits:
         self._checking, self._watches = asyncio.Lock(), asyncio.Semaphore(MAX_WATCHES)
         self._watchers: dict[Call, asyncio.Task[None]] = {}
         self._search: asyncio.Task[Fail | None] | None = None
+        self._searched = asyncio.Event()
 
     async def wait_or_suspend(self, call: Call, group: str, suspend: _Suspend) -> None:
         """Returns once the children have finished. Ends the run once no step is in flight."""
@@ -91,7 +92,11 @@ class OpenWaits:
             return None
         if self._search is None or self._search.done():
             self._search = asyncio.create_task(self._find_lost_timer())
-        return await asyncio.shield(self._search)
+            self._searched = searched = asyncio.Event()
+            self._search.add_done_callback(lambda _: searched.set())
+        search = self._search
+        await self._searched.wait()  # the search would have to follow a `shield` for each wait
+        return search.result()
 
     async def _find_lost_timer(self) -> Fail | None:
         await asyncio.sleep(0)  # an eager task begins inside its caller
