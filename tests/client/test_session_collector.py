@@ -102,3 +102,14 @@ def test_it_keeps_no_transaction_alive(world):
     left, session = weakref.ref(session), None
     gc.collect()
     assert left() is None
+
+
+def test_a_session_of_sqlalchemy_1_3_causes_a_collection_too(world):
+    class Old:
+        pass
+
+    session = orm.session._sessions[1] = Old()
+    session.transaction = Old()
+    world.fail()
+    world.wait(10)
+    assert world.collections == 1

@@ -12,6 +12,7 @@ import sys
 import threading
 import time
 from dataclasses import dataclass
+from typing import Any
 from weakref import WeakKeyDictionary, WeakSet
 
 SESSION_MODULE = "sqlalchemy.orm.session"
@@ -21,10 +22,15 @@ PAUSE_FACTOR = 4
 """After a collection, the next one waits so many times its duration, since it stops all threads."""
 
 
+def _transaction_of(session: Any) -> object:
+    """SQLAlchemy 1.3 has only the attribute, and 2.0 only the method."""
+    return session.get_transaction() if hasattr(session, "get_transaction") else session.transaction
+
+
 def _open_transactions() -> list[object]:
     sessions = getattr(sys.modules.get(SESSION_MODULE), "_sessions", None)
     references = () if sessions is None else sessions.valuerefs()  # other threads add sessions
-    found = (session.get_transaction() for each in references if (session := each()) is not None)
+    found = (_transaction_of(session) for each in references if (session := each()) is not None)
     return [each for each in found if each is not None]
 
 
