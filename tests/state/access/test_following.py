@@ -1,9 +1,10 @@
 """Callers that follow a type, workers that signal, and the keys of hidden tasks."""
 
 import pytest
-from gaia.access.v1.access_pb2 import ROLE_CALLER
+from gaia.access.v1.access_pb2 import ROLE_CALLER, ROLE_READER
+from gaia.command.v1.query_pb2 import Query, QueryResult
 
-from gaia_grpc.state.base.commands import FOLLOW_LEVEL
+from gaia_grpc.state.base.commands import FOLLOW_LEVEL, TASK_SCHOOL_LEVEL
 from gaia_grpc.state.tasks import queries
 from gaia_grpc.state.tasks.lookup import TaskLookup
 from tests.state.access import test_callers as callers
@@ -301,3 +302,56 @@ def test_a_list_by_key_looks_at_no_child_with_that_key(monkeypatch):
     with shop.caller("shop"):
         assert shop.listed(idempotency_key="k") == [own]
     assert set(looked_at) - {""} == {own}
+
+
+def test_the_best_match_prefers_a_task_of_the_open_cluster_to_a_newer_one_of_another_caller():
+    log, first = from_the_open_cluster()
+    log.add("w1", WORKER)
+    assert submit(log) != first
+    assert by_key(log, "w1", best_match=True) == [first] == [submit(log, "w1")]
+
+
+def test_the_best_match_is_chosen_among_the_tasks_of_the_wanted_type(shop):
+    shop.task_of("w1", "mail", idempotency_key="k")
+    essay = submit(shop)
+    assert by_key(shop, "w1", best_match=True, task_type="essay") == [essay]
+
+
+def test_the_best_match_among_keys_from_before_they_had_a_school():
+    log = with_schools(School(level=TASK_SCHOOL_LEVEL - 1).secure())
+    log.do(put_budget={"account": "oak", "cap_micros": 1})
+    for name in ("w1", "w2", "w3"):
+        log.add(name, WORKER)
+    old = submit(log, "w1", school_id="oak")
+    log.do(raise_feature_level={"level": FOLLOW_LEVEL})
+    schools = "oak", "", "elm"
+    assert [by_key(log, "w3", each, best_match=True) for each in schools] == [[old], [old], []]
+    assert by_key(log, "w1", "elm", best_match=True) == []
+    for school_id in schools[:2]:
+        newer = submit(log, "w2", school_id=school_id)
+        assert by_key(log, "w3", school_id, best_match=True) == [newer]
+        assert by_key(log, "w1", school_id, best_match=True) == [old]
+        assert submit(log, "w1", school_id=school_id) == old
+
+
+def test_a_school_narrows_only_a_list_by_key_alone(shop):
+    flow = submit(with_schools(shop), school_id="oak")
+    child = shop.child_of("essay", "part")
+    assert by_key(shop, "w1", "elm") == []
+    assert by_key(shop, "w1", "elm", parent_task_id=flow) == [child]
+    assert by_key(shop, "w1", "elm", idempotency_key="", task_type="essay") == [flow]
+
+
+def test_a_peers_own_query_after_that_of_a_reader_has_the_content(shop):
+    task_id = shop.task_of("shop", payload=b"draft")
+    shop.add("audit", ROLE_READER)
+    with shop.caller("audit"):
+        assert shop.task(task_id).payload == b""
+    query = Query(get_task={"task_id": task_id}).SerializeToString()
+    found = QueryResult.FromString(shop.machine.query(query, shop.now_ms))
+    assert found.get_task.task.payload == b"draft"
+
+
+def test_its_own_task_of_a_school_is_no_best_match_for_a_call_without_one(shop):
+    submit(with_schools(shop), school_id="oak")
+    assert by_key(shop, "shop", best_match=True) == []

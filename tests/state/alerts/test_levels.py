@@ -8,12 +8,18 @@ from hashlib import sha256
 import pytest
 
 from tests.state.alerts.answering import (
+    NO_PATTERNS,
+    NO_RISK,
     act,
     answer,
+    change_setting,
     events,
+    known_app,
     send_at_once,
     standing,
+    wait,
 )
+from tests.state.answers.quiz import APP, WRONG, Quiz
 from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.metrics.scenario import run
 from tests.state.snapshot_checks import whole
@@ -108,3 +114,47 @@ PINNED_STATES = {3: "d793cc46b125bf4d", 4: "3943e8ee8c8eab0c"}
 @pytest.mark.parametrize("seed", PINNED_STATES)
 def test_a_released_level_stores_the_records_and_limits_of_its_release(seed):
     assert digest_after_visits_and_a_move(seed) == PINNED_STATES[seed]
+
+
+def move_after_a_fall():
+    lesson = known_app(*NO_RISK, *NO_PATTERNS, level=29)
+    answer(lesson, "xxxxxo")
+    wait(lesson, 20)
+    answer(lesson, "o", classroom_id="6a")
+    return lesson
+
+
+def turn_the_rule_off():
+    lesson = known_app(*NO_RISK, *NO_PATTERNS, level=29)
+    answer(lesson, "xhxh")
+    change_setting(lesson, "alert.weigh_answers", "off")
+    wait(lesson, 20)
+    return lesson
+
+
+def close_a_run_of_written_answers():
+    quiz = Quiz(*NO_RISK, ("answer.max_attempts", "100"), level=29)
+    answer(quiz, "o", student="ben", app=APP)
+    for _ in range(3):
+        quiz.advance(70_000)
+        quiz.graded(WRONG)
+    act(quiz, "resolve_alert", *quiz.alerts())
+    return quiz
+
+
+def push_before_there_was_a_limit():
+    return lesson_with_spells(0, 11)
+
+
+PINNED_STORIES = {
+    push_before_there_was_a_limit: "f5706a49fa865fff",
+    move_after_a_fall: "8b53c5fcb6bb695f",
+    turn_the_rule_off: "718a07857ac463fa",
+    close_a_run_of_written_answers: "f2f33a24c599fc13",
+}
+"""Digests of the state. Made by 0.9.0. Never change these."""
+
+
+@pytest.mark.parametrize("story", PINNED_STORIES)
+def test_what_a_later_level_corrects_stays_as_released_below_it(story):
+    assert sha256(whole(story().machine)).hexdigest()[:16] == PINNED_STORIES[story]

@@ -72,6 +72,14 @@ def test_a_second_alert_takes_the_time_of_a_listing_in_its_classroom(first, plac
     assert listed_ms(lesson) == [since_ms if is_shared else lesson.now_ms]
 
 
+def test_a_second_alert_takes_the_time_at_which_the_first_rose_from_low():
+    lesson = known_app(*NO_RISK, apps=("reading", "math"))
+    answer(lesson, LOW_ALERT + "xxxxx", app="math")
+    since_ms = lesson.now_ms
+    answer(lesson, "xxx")
+    assert listed_ms(lesson) == [since_ms]
+
+
 def test_a_request_for_help_has_its_own_time():
     lesson = known_app(*NO_RISK)
     answer(lesson, "xxx?")
@@ -142,6 +150,26 @@ def test_an_alert_that_never_listed_ends_as_it_was():
     (low,) = standing(lesson)
     no_need(lesson)
     assert [reason(each) for each in lesson.alerts()] == [reason(low)]
+
+
+def test_an_alert_that_fell_before_the_upgrade_takes_no_reason_of_a_lower_severity():
+    lesson = known_app(*NO_RISK, level=ONE_LISTING_LEVEL)
+    answer(lesson, "xxxxx" + "o" * 30)
+    lesson.do(raise_feature_level={"level": ONE_LISTING_LEVEL + 1})
+    while severity(lesson) < MEDIUM and len(lesson.entries) < 300:
+        answer(lesson, "h")
+    assert severity(lesson) == MEDIUM
+    answer(lesson, "o" * 30)
+    (last,) = standing(lesson)
+    no_need(lesson)
+    assert [each.explanation for each in lesson.alerts()] == [last.explanation]
+
+
+def test_a_snapshot_that_has_begun_does_not_see_a_higher_risk():
+    lesson = known_app(*NO_RISK, *NO_PATTERNS)
+    answer(lesson, "xhxh" + "h" * 10, every_s=3)
+    for begin_at in (1, 2, 3):  # each snapshot spans three entries
+        check_frozen(lesson.entries, begin_at, lambda: 1_000)
 
 
 def test_an_alert_that_fell_before_the_upgrade_ends_with_its_highest_severity():

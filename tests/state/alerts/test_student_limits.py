@@ -7,6 +7,7 @@ from tests.state.alerts.answering import (
     HIGH,
     NO_PATTERNS,
     NO_RISK,
+    ONE_LISTING_LEVEL,
     act,
     answer,
     events,
@@ -24,8 +25,8 @@ VISIT = ("record_intervention", {"student_id": "ana", "kind": "help"})
 ACTIONS = [("acknowledge_alert", {}), ("snooze_alert", {"duration_ms": MUTE_MS}), VISIT]
 
 
-def two_apps(*settings):
-    return known_app(*NO_RISK, *settings, apps=("reading", "math"))
+def two_apps(*settings, **level):
+    return known_app(*NO_RISK, *settings, apps=("reading", "math"), **level)
 
 
 def mutes(lesson, **place):
@@ -270,6 +271,42 @@ def test_late_metrics_of_an_earlier_lesson_leave_the_mute():
     act(lesson, "snooze_alert", *standing(lesson), duration_ms=MUTE_MS)
     until_ms = lesson.now_ms + MUTE_MS
     lesson.publish([("correct", 1, then_ms)])
+    wait(lesson, 150)
+    assert standing(lesson) == []
+    answer(lesson, "xxxxx")
+    assert mutes(lesson) == [until_ms]
+
+
+def test_a_snooze_does_not_lose_a_push_that_waits_for_the_budget():
+    lesson = two_apps(("alert.push_budget", "1"), ("alert.weigh_answers", "off"))
+    answer(lesson, "xxxxx", student="cem")
+    answer(lesson, "xxxxx")
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=10_000)
+    assert pushes(lesson, student_id="ana") == []
+    wait(lesson, 60)
+    assert pushes(lesson, student_id="ana") == [HIGH]
+
+
+def test_a_push_does_not_replace_a_more_severe_one_that_was_snoozed_before_the_upgrade():
+    lesson = two_apps(("alert.push_again_after", "0ms"), level=ONE_LISTING_LEVEL)
+    answer(lesson, "x" * 8)
+    answer(lesson, "xxx", app="math")
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=10_000)
+    lesson.do(raise_feature_level={"level": ONE_LISTING_LEVEL + 1})
+    before = len(pushes(lesson))
+    answer(lesson, "xx", app="math")
+    wait(lesson, 10)
+    assert pushes(lesson)[before:] == [HIGH, CRITICAL]
+
+
+def test_a_batch_with_late_and_new_metrics_leaves_the_mute():
+    lesson = two_apps()
+    then_ms = lesson.now_ms
+    wait(lesson, 660)
+    answer(lesson, "xxx")
+    act(lesson, "snooze_alert", *standing(lesson), duration_ms=MUTE_MS)
+    until_ms = lesson.now_ms + MUTE_MS
+    lesson.publish([("correct", 1, then_ms), ("correct", 1, lesson.now_ms)])
     wait(lesson, 150)
     assert standing(lesson) == []
     answer(lesson, "xxxxx")

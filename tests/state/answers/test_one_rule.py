@@ -180,3 +180,37 @@ def test_a_correction_takes_back_the_listing_that_it_caused_and_no_earlier_one()
     sets.mark(CORRECT, last)
     wait(sets, 20)
     assert [each for each in sets.row().alerts if each.stuck] == [earlier]
+
+
+def test_right_answers_outweigh_a_slow_run_that_is_only_partly_text():
+    sets = Sets()
+    sets.give("number", "o" * 15)
+    sets.give("text", "xx", 30)
+    sets.give("number", "x", 30)
+    assert "wrong_answers" not in sets.standing()
+
+
+@pytest.mark.parametrize("level", [ONE_LISTING_LEVEL, ONE_LISTING_LEVEL + 1])
+@pytest.mark.parametrize("is_visited", [False, True])
+def test_a_correction_removes_only_its_alert_from_the_record_unless_it_was_visited(
+    level, is_visited
+):
+    sets = Sets(level=level)
+    answer(sets, "?")
+    last = sets.give("text", "xxx", 40)
+    (run,) = [each for each in sets.alerts() if each.pattern == "wrong_answers"]
+    if is_visited:
+        act(sets, "record_intervention", run, student_id="ana", kind="help")
+    before = len(sets.row().alerts)
+    sets.mark(CORRECT, last)
+    assert len(sets.row().alerts) == before - (not is_visited) > 0
+
+
+def test_an_answer_without_a_mark_breaks_a_run():
+    quiz = Quiz(*NO_RISK, ("answer.max_attempts", "100"))
+    ids = []
+    for _ in range(3):
+        quiz.advance(70_000)
+        ids.append(quiz.submit())
+    quiz.mark(WRONG, ids[0], ids[2])
+    assert quiz.standing() == []

@@ -257,3 +257,55 @@ def test_an_alert_that_rises_again_within_one_listing_goes_on_in_its_entry():
     assert [bool(each.end_ms) for each in row(lesson).alerts] == [True, False]
     answer(lesson, "xxxxx")
     assert [(each.end_ms, each.severity) for each in row(lesson).alerts] == [(0, HIGH)] * 2
+
+
+def test_an_old_visit_does_not_make_a_spell_unanswered_that_a_later_mute_hid():
+    lesson = with_low_alert(("alert.acknowledged_mute", "70s"))
+    lesson.do(record_intervention=VISIT)
+    answer(lesson, "oooox" * 5, every_s=3)
+    answer(lesson, "xxxxx")
+    visit(lesson)
+    recover(lesson)
+    answer(lesson, "xxxxx")
+    assert [each.unanswered for each in end(lesson).alerts] == [False, False]
+
+
+def test_a_second_visit_to_a_fallen_alert_leaves_the_time_of_the_first():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    first_ms = lesson.now_ms
+    visit(lesson)
+    recover(lesson)
+    visit(lesson)
+    assert [each.visit_ms for each in row(lesson).alerts] == [first_ms]
+
+
+def test_at_level_29_a_visit_that_names_an_ended_alert_counts_for_it():
+    lesson = with_low_alert(level=ONE_LISTING_LEVEL)
+    answer(lesson, "xxxxx")
+    wait(lesson, 500)
+    act(lesson, "record_intervention", *lesson.alerts(), student_id="ana", kind="help")
+    assert [each.visit_ms for each in row(lesson).alerts] == [lesson.now_ms]
+
+
+def test_a_listing_that_a_teacher_closes_is_answered():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    no_need(lesson)
+    assert not end(lesson).not_reached
+
+
+def test_a_change_of_a_fallen_alert_leaves_the_end_of_its_spell():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    fell_ms = recover(lesson)
+    lesson.advance(1_000)
+    act(lesson, "acknowledge_alert", *standing(lesson))
+    assert [each.end_ms for each in row(lesson).alerts] == [fell_ms]
+
+
+def test_an_alert_that_found_no_room_in_the_record_can_rise(monkeypatch):
+    monkeypatch.setattr(table, "MAX_ALERTS", 1)
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx", app="math")
+    assert (severity(lesson, app="math"), len(row(lesson).alerts)) == (HIGH, 1)

@@ -291,3 +291,18 @@ def test_tasks_with_other_keys_do_not_shorten_a_page(monkeypatch):
     log = Log()
     ids = [log.enqueue(idempotency_key=key) for key in "abc"]
     assert pages_of(log, idempotency_key="c") == [ids[2:]]
+
+
+def test_a_key_finds_all_other_tasks_after_one_is_removed():
+    log = Log()
+    body = {"tasks": [{"task_type": "grade", "idempotency_key": "k"}]}
+    ids = [log.do(enqueue_tasks=body, principal=each).tasks.tasks[0].task_id for each in "abc"]
+    delete(log, ids[0])
+    assert listed(log, idempotency_key="k") == ids[1:]
+
+
+@pytest.mark.parametrize("fields", [{}, {"idempotency_key": "k", "parent_task_id": task_id_of(1)}])
+def test_only_a_list_by_key_alone_has_a_best_match(fields):
+    log = Log()
+    log.enqueue(idempotency_key="k")
+    assert not log.ask(list_tasks={"best_match": True, **fields}).list_tasks.best_match_applied

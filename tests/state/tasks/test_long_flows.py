@@ -3,7 +3,7 @@
 import pytest
 
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, WHOLE_FLOWS_LEVEL
 from tests.state.snapshot_checks import rest_of, restored, whole
 from tests.state.tasks.small_queue import LARGE
 from tests.state.tasks.test_signals import DAY_MS, HOUR_MS, WaitLog
@@ -321,3 +321,66 @@ def test_output_that_is_written_again_has_the_same_limit():
     log = log_at(True, ("task.max_output_kib", "1"))
     write(log, flow := log.begin(), b"one")
     assert write(log, sleep(log, flow, "first"), bytes(1_025)) == "OUTPUT_TOO_LARGE"
+
+
+def test_a_snapshot_that_has_begun_does_not_see_the_news_of_a_running_flow(log):
+    log.add_wait(log.begin(), 1)
+    expected, encoder = whole(log.machine), log.machine.begin_snapshot()
+    log.advance(1)
+    assert rest_of(encoder) == expected
+
+
+def test_a_full_queue_refuses_new_output_but_not_what_is_written_again():
+    log = log_at(True, ("task.max_mib", "16"), ("task.max_output_kib", "1024"))
+    write(log, flow := log.begin(), LARGE)
+    flow = sleep(log, flow, "first")
+    others = [log.begin() for _ in range(20)]
+    assert [write(log, each, LARGE) for each in others][-1] == "QUEUE_FULL"
+    assert not write(log, flow, LARGE)
+
+
+def test_a_step_beside_an_open_map_does_not_use_the_failure_of_another(log):
+    start_map(log, flow := log.begin(), "part")
+    start_map(log, flow, "long")
+    log.advance(1)
+    log.fail(child := log.take("part"), permanent=True)
+    log.do(extend_claim=log.held(flow, checkpoint=b'{"step":"note","value":1}\n'))
+    log.fail(flow, permanent=True)
+    assert not log.task(child.task_id).outcome_used
+
+
+@LEVELS
+def test_a_sleep_whose_signal_has_come_does_not_make_the_retries_count_anew(is_new):
+    log = log_at(is_new)
+    log.send((flow := log.begin()).task_id)
+    log.fail(flow)
+    log.add_wait(flow := log.take("flow"), sleep="pause")
+    assert log.fail(flow).retry_count == 2
+
+
+def test_a_restored_peer_lets_a_run_continue_the_output(log):
+    write(log, flow := log.begin(), b"one,two")
+    piece = read(log, flow.task_id)
+    write(log, flow := sleep(log, flow, "first"), b"one,")
+    log.machine = restored(whole(log.machine))
+    assert not read(log, flow.task_id, piece).restarted
+    log.complete(flow)
+    assert read(log, flow.task_id).data == b"one,"
+
+
+@pytest.mark.parametrize("level", [WHOLE_FLOWS_LEVEL - 1, WHOLE_FLOWS_LEVEL, CONVERSATION_LEVEL])
+def test_a_step_after_a_map_is_noted_from_its_level_on(level):
+    log = WaitLog(level=level)
+    start_map(log, flow := log.begin(), "part")
+    log.fail(log.take("part"), permanent=True)
+    log.do(extend_claim=log.held(flow, checkpoint=b'{"step":"fallback","value":1}\n'))
+    assert bool(log.tasks().find(flow.task_id).rare.used_children) == (level >= WHOLE_FLOWS_LEVEL)
+
+
+def test_children_whose_keys_have_no_slash_wake_their_flow_as_one_map(log):
+    log.add_wait(flow := log.begin())
+    log.spawn(flow, 2)
+    log.suspend(flow)
+    for state in ("BLOCKED", "PENDING"):
+        log.complete(log.take("part"))
+        assert log.state(flow.task_id) == state

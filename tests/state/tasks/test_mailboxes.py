@@ -167,3 +167,30 @@ def test_mailboxes_need_their_level():
     log = MailLog(level=CONVERSATION_LEVEL - 1)
     flow = log.begin()
     assert {log.post(flow.task_id, "a"), log.wait_for(flow, 0)} == {"FEATURE_LEVEL"}
+
+
+@pytest.mark.parametrize("key", ["chat/1/f", "chat/essay/f"])
+def test_a_map_with_the_name_of_a_mailbox_reads_no_message(log, key):
+    log.post((flow := log.begin()).task_id, "a")
+    log.do(
+        enqueue_child_tasks=log.held(flow, tasks=[{"task_type": "part", "idempotency_key": key}])
+    )
+    log.complete(log.take("part"))
+    assert log.task(flow.task_id).unread_messages == 1
+    log.complete(flow)
+    assert bulk(log, "DELETE", task_id=flow.task_id)[0] == (1, 2)
+
+
+def test_a_wait_can_be_removed_before_the_message_that_ended_it(log):
+    log.wait_for(flow := log.begin(), 0)
+    log.post(flow.task_id, "a")
+    log.complete(flow)
+    for each in log.children(flow.task_id).tasks:
+        assert bulk(log, "DELETE", task_id=each.task_id)[0] == (1, 0)
+    assert log.waits(flow.task_id) == {}
+
+
+def test_a_wait_that_can_not_be_deleted_can_be_cancelled(log):
+    [wait] = log.children(log.waiting_flow()).tasks
+    bulk(log, "CANCEL", task_id=wait.task_id)
+    assert log.state(wait.task_id) == "CANCELLED"
