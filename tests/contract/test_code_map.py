@@ -46,7 +46,7 @@ def named_paths(page):
 @pytest.mark.parametrize("page", BASES)
 def test_each_file_and_folder_that_a_page_names_exists(page):
     paths = named_paths(page)
-    assert len(paths) >= 5
+    assert len(paths) > (30 if page == "docs/architecture.md" else 4)
     assert sorted(name for name, path in paths.items() if path is None) == []
 
 
