@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterable
+from concurrent.futures import Future
 from contextlib import suppress
 
 import grpc
 
+from gaia_grpc.client._status_requests import interrupt_status_requests
 from gaia_grpc.client.channels import CHECK_TIMEOUT_S, PeerSet, Status, peer_status
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.http2.choice import GRPCIO
@@ -57,6 +59,11 @@ class AddressBook(PeerSet):
         """Cancels the running requests for a status."""
         for _, request in self._requests.values():
             request.cancel()
+
+    def interrupt_requests(self, until: Future[None]) -> None:
+        """Cancels the RPCs of the running requests for a status, which repeat them later."""
+        for peer in (*self._peers.values(), *self._replaced):
+            interrupt_status_requests(peer, until)
 
     async def drain(self) -> None:
         """Lets grpcio deliver the ends of cancelled calls, before the event loop may close.

@@ -10,6 +10,7 @@ import asyncio
 import math
 import random
 import sys
+from concurrent.futures import Future
 from contextlib import suppress
 from functools import cached_property, partial
 from typing import Any
@@ -249,6 +250,11 @@ class Supervisor:
         """Gives a link no new attempts."""
         if self._current.get(key := (link.peer, link.metadata)) is link:
             del self._current[key]
+
+    def prepare_for_fork(self, forked: Future[None]) -> None:
+        self.close_idle_streams()
+        if not self._has_open_calls():  # else frequent forks could delay their failover
+            self.peers.interrupt_requests(until=forked)
 
     def close_idle_streams(self) -> None:
         for link in self._links:

@@ -7,6 +7,7 @@ import multiprocessing
 import os
 import signal
 import sys
+import time
 from collections.abc import Callable
 
 from gaia_grpc.client import BlockingClient, Client, connect_blocking
@@ -129,6 +130,24 @@ def children_of_idle_clients(address):
         asyncio.run(main(blocking))
 
 
+def children_during_discovery(address):
+    """The peer leaves the requests for its status open. One loop runs in another thread."""
+
+    async def main():
+        async with Client.connect(address, connect_timeout=0) as client:
+            await client.locks.get("door")
+            for _ in range(20):
+                await asyncio.sleep(0.02)
+                child = FORK.Process(target=time.sleep, args=(0.02,))
+                child.start()
+                child.join()
+                assert child.exitcode == 0
+
+    with connect_blocking(address, connect_timeout=0) as blocking:
+        blocking.locks.get("door")
+        asyncio.run(main())
+
+
 def child_with_own_client(address: str) -> None:
     child = FORK.Process(target=script, args=(address,))
     child.start()
@@ -156,7 +175,7 @@ def children_of_a_client(address: str) -> None:
                     print(name, type(error).__name__, "connect after the fork" in error.message)
                 sys.exit(0)  # ends the blocks of the parent's objects too, and runs exit functions
             _, status = os.waitpid(child, 0)
-            assert status == 0, name
+            assert status == 0, (name, status)
         print("parent", client.cluster.status().node_id, app.record("keypress"))
 
 

@@ -10,7 +10,7 @@ import pytest
 
 from gaia_grpc.http2.choice import TRANSPORTS
 from tests.client.conftest import Connect, connect, peers
-from tests.client.fake_peer import FakePeer
+from tests.client.fake_peer import FakePeer, never
 from tests.client.test_buffer import Store
 from tests.client.test_locks import Lock
 from tests.client.test_systems import ENVIRONMENT
@@ -92,6 +92,16 @@ async def test_an_idle_client_does_not_crash_forked_children(cluster1):
     variables = {"GAIA_TRANSPORT": "grpcio", "GRPC_ENABLE_FORK_SUPPORT": "1"}
     code, _, errors = await run("children_of_idle_clients", *cluster1.addresses, **variables)
     assert code == 0, errors
+
+
+@pytest.mark.slow
+async def test_a_request_for_the_members_does_not_crash_forked_children(peers):
+    Lock(peers)
+    peers[0].answers["GetStatus"] = never
+    variables = {"GAIA_TRANSPORT": "grpcio", "GRPC_ENABLE_FORK_SUPPORT": "1"}
+    code, _, errors = await run("children_during_discovery", peers[0].address, **variables)
+    assert code == 0, errors
+    assert len(peers[0].of("GetStatus")) > 2  # each client sent one, and then repeated it
 
 
 @pytest.mark.slow
