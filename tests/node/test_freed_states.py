@@ -104,6 +104,22 @@ async def test_a_load_that_was_given_up_is_freed_before_the_next_begins(content)
     assert counts == [1, 1]
 
 
+async def test_other_work_runs_between_the_slices_of_a_discard(content, monkeypatch):
+    def watched(machine):
+        for _ in discarding.discard(machine):
+            asyncio.get_running_loop().call_soon(steps.append, "other work")
+            yield
+            steps.append("slice")
+
+    monkeypatch.setattr(discarding, "SLICE_NS", 0)
+    monkeypatch.setattr(restoring, "_PAUSE_S", 0)
+    monkeypatch.setattr(restoring, "discard", watched)
+    host, steps = Host(content), []
+    host.restore()
+    await host.restorer.ended()
+    assert steps[:4] == ["other work", "slice"] * 2
+
+
 async def test_a_load_that_fails_stops_the_peer_and_leaves_its_state_whole(content):
     host = Host(content[:-1])
     before = encoded(host.machine)

@@ -33,6 +33,7 @@ from tests.support.local_cluster import (
     running,
     until,
 )
+from tests.support.loop_errors import collect_loop_errors
 from tests.support.patience import PATIENCE_S
 from tests.support.quick_run import few
 from tests.support.virtual_cluster import pass_time
@@ -208,3 +209,23 @@ async def test_commands_are_refused_only_while_all_turns_are_taken_and_the_oldes
     await pass_time(MAX_BACKLOG_S - 0.1)
     with pytest.raises(OverloadedError, match="9 large writes"):
         commands.put(b"refused")
+
+
+@pytest.mark.parametrize("is_caller_gone", [False, True], ids=["awaited", "caller gone"])
+@pytest.mark.parametrize("is_applied", [True, False], ids=["applied", "failed"])
+@in_virtual_time
+async def test_the_end_of_a_large_command_logs_no_error(is_applied, is_caller_gone):
+    errors, loop = collect_loop_errors(), asyncio.get_running_loop()
+    piece = loop.create_future()
+    commands = LargeCommands(lambda entry: Proposal(entry, piece))
+    proposal = commands.put(b"one piece")
+    await pass_time(0.1)
+    if is_caller_gone:
+        proposal.future.cancel()
+    if is_applied:
+        piece.set_result(SimpleNamespace(term=1))
+    else:
+        piece.set_exception(NotLeaderError("another leader"))
+    await pass_time(0.1)
+    assert is_caller_gone or (proposal.future.exception() is None) == is_applied
+    assert (errors, commands.size_bytes) == ([], 0)

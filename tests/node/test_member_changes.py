@@ -12,7 +12,7 @@ from gaia_grpc.errors import ConfigurationRefusedError, UnavailableError
 from gaia_grpc.node.members.reconfiguration import Promoter
 from tests.support.loop_errors import collect_loop_errors
 from tests.support.memory_transport import MemoryTransport
-from tests.support.virtual_cluster import STALL_S, pass_time, time_until, virtual_cluster
+from tests.support.virtual_cluster import STALL_S, TICK_S, pass_time, time_until, virtual_cluster
 from tests.support.virtual_time import in_virtual_time
 
 
@@ -317,6 +317,76 @@ async def test_a_member_that_is_added_again_must_catch_up_again(tmp_path, case):
         await add_learner(cluster, "n4")
         cluster.hang()
         await time_until(lambda: "n4" in cluster.voters())
+
+
+async def assert_that_n4_must_catch_up(cluster):
+    """Its disk hangs, but not for so long that this alone would keep it from its vote."""
+    await pass_time(0.5)
+    assert cluster.voters() == ["n1", "n2", "n3"]
+    assert "n4" not in cluster.not_storing()
+    cluster.disks["n4"].hangs = False
+    await time_until(lambda: "n4" in cluster.voters())
+
+
+async def leave_one_entry_behind(cluster, name):
+    cluster.disks[name].hangs = False
+    await pass_time(0.2)
+    cluster.disks[name].hangs = True
+    await cluster.write()
+
+
+@in_virtual_time
+async def test_a_member_that_is_removed_and_added_between_two_checks_must_catch_up(tmp_path):
+    async with virtual_cluster(tmp_path, disk_stall_ms=5_000) as cluster:
+        cluster.disks["n5"].hangs = True
+        await add_learner(cluster, "n5")
+        await cluster.wait_to_join("n4")
+        await cluster.add("n4", via="n1")
+        await pass_time(0.1)
+        with no_promotions():
+            await cluster.remove("n4")
+            await add_learner(cluster, "n4")
+            await leave_one_entry_behind(cluster, "n4")
+        await assert_that_n4_must_catch_up(cluster)
+
+
+@in_virtual_time
+async def test_a_peer_that_leads_again_notes_anew_how_far_a_learner_must_get(tmp_path):
+    async with virtual_cluster(tmp_path, disk_stall_ms=5_000) as cluster:
+        cluster.disks["n4"].hangs = True
+        await add_learner(cluster, "n4")
+        with no_promotions():
+            await cluster.drivers["n1"].transfer_leadership("n2", timeout_s=5)
+            await cluster.drivers["n2"].transfer_leadership("n1", timeout_s=5)
+            await leave_one_entry_behind(cluster, "n4")
+        await assert_that_n4_must_catch_up(cluster)
+
+
+@in_virtual_time
+async def test_a_learner_that_always_lags_a_little_gets_its_vote_while_writes_go_on(tmp_path):
+    async with virtual_cluster(tmp_path) as cluster:
+        cluster.disks["n4"].hangs = True
+        await add_learner(cluster, "n4")
+        await cluster.write()
+        cluster.disks["n4"].hangs, cluster.disks["n4"].write_s = False, 5 * TICK_S
+        for _ in range(50):
+            await cluster.write()
+            await pass_time(TICK_S)
+        assert "n4" in cluster.voters()
+
+
+@in_virtual_time
+async def test_members_change_with_ticks_that_are_longer_than_the_pauses_between_checks(tmp_path):
+    consensus = {
+        "tick_ms": 200,
+        "heartbeat_interval_ms": 200,
+        "election_timeout_min_ms": 1_000,
+        "election_timeout_max_ms": 2_000,
+    }
+    async with virtual_cluster(tmp_path, 1, consensus) as cluster:
+        await cluster.wait_to_join("n2")
+        await cluster.add("n2", via="n1")
+        assert cluster.voters() == ["n1", "n2"]
 
 
 @in_virtual_time

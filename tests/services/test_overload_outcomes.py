@@ -29,6 +29,7 @@ from gaia_grpc.services.metrics.pace import Pace
 from gaia_grpc.services.metrics.publishing import MAX_WINDOW_BATCHES
 from gaia_grpc.services.port.error_table import CallFailed
 from gaia_grpc.services.settings_cache import SettingsCache
+from gaia_grpc.state.base.work import Work
 from tests.support.fake_node import START_MS, FakeNode
 from tests.support.served_peer import peer_config
 from tests.support.streamed_calls import STREAM, enqueue, message_of
@@ -311,7 +312,21 @@ async def test_a_failure_to_read_the_settings_is_passed_on_only_if_nothing_was_s
         waiting = await peer.publish(metrics_of("ben"))
         with patch.object(SettingsCache, "refresh", side_effect=UnavailableError("no state")):
             peer.node.answers.set()
-            assert (await begun, await waiting) == (UNKNOWN, NO_QUORUM)
+            await pass_time(0.1)  # at their deadlines, the calls would end with the same reasons
+            assert (begun.result(), waiting.result()) == (UNKNOWN, NO_QUORUM)
+
+
+@in_virtual_time
+async def test_batches_that_an_entry_leaves_hold_up_no_later_call_if_their_caller_is_gone():
+    async with busy_peer() as peer:
+        peer.node.answers.clear()
+        with patch.object(Work, "has_room", return_value=False):
+            gone = await peer.publish(metrics_of("ana"))
+        gone.cancel()
+        later = await peer.publish(metrics_of("ana", first=2))
+        peer.node.answers.set()
+        assert await later == 1
+        assert peer.stored() == ["ana", "ana"]
 
 
 @pytest.mark.parametrize(
