@@ -8,6 +8,7 @@ import pytest
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from tests.state.access.school import School
 from tests.state.harness import Log
 
 DIGEST = b"d" * 32
@@ -49,6 +50,13 @@ def test_ids_are_scoped_by_principal_and_client() -> None:
     for fields in ({}, {"client_id": "c2"}, {"principal": "p"}):
         assert log.do(**{**command(), **fields}).repeated_from_index == 0
     assert log.stats().enqueued_total == 3
+
+
+def test_a_command_without_a_credential_keeps_its_principal_in_a_secure_cluster() -> None:
+    school = School().secure()
+    body = {"advance_time": {}, "request_id": "r1", "request_digest": DIGEST}
+    results = [school.do(**body, principal=name) for name in ("p", "q", "p")]
+    assert [bool(each.repeated_from_index) for each in results] == [False, False, True]
 
 
 def test_an_outcome_is_kept_for_15_minutes_of_log_time() -> None:

@@ -309,3 +309,14 @@ def test_an_alert_that_found_no_room_in_the_record_can_rise(monkeypatch):
     lesson = with_low_alert()
     answer(lesson, "xxxxx", app="math")
     assert (severity(lesson, app="math"), len(row(lesson).alerts)) == (HIGH, 1)
+
+
+@pytest.mark.parametrize(("level", "count"), [(ONE_LISTING_LEVEL, 0), (ONE_LISTING_LEVEL + 1, 1)])
+def test_only_from_level_30_on_a_rise_adds_an_alert_that_the_record_lacks(
+    level, count, monkeypatch
+):
+    with monkeypatch.context() as patch:
+        patch.setattr(table, "MAX_ALERTS", 0)
+        lesson = with_low_alert(level=level)
+    answer(lesson, "xxxxx")
+    assert (severity(lesson), len(lesson.alerts()), len(row(lesson).alerts)) == (HIGH, 1, count)

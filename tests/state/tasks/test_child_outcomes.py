@@ -116,3 +116,35 @@ def test_a_flow_from_before_the_upgrade_gets_its_children_only_after_it():
     log.do(raise_feature_level={"level": 28})
     assert (requeue(log, flow), log.states()) == (1, "BLOCKED FAILED PENDING")
     log.check_snapshots()
+
+
+def test_a_child_that_was_cancelled_with_its_flow_is_no_outcome_for_the_next_run(log):
+    flow_id = log.map(log.begin(), 1)
+    log.do(cancel_task={"task_id": flow_id})
+    requeue(log, log.task(flow_id))
+    log.take("flow")
+    assert log.states() == "CLAIMED CANCELLED"
+    assert not log.children(flow_id).tasks[0].outcome_used
+
+
+def test_an_error_that_names_a_child_of_another_flow_leaves_the_map_of_that_name_used(log):
+    other, flow = fail_map(log, log.begin(), "a"), fail_map(log, log.begin(), "a")
+    [foreign] = log.children(other.task_id).tasks
+    log.do(extend_claim=log.held(flow, checkpoint=STEP))
+    log.do(fail_task=log.held(flow, permanent=True, error=f"task {foreign.task_id} failed"))
+    assert (requeue(log, flow), log.states()) == (0, "CLAIMED FAILED PENDING FAILED")
+
+
+def test_a_signal_wakes_a_requeued_flow_only_after_all_its_children_have_followed(log, monkeypatch):
+    monkeypatch.setattr(dependencies, "CHILDREN_PER_ENTRY", 1)
+    flow = log.begin()
+    log.do(add_wait=log.held(flow, signal="verdict", duration_ms=60_000))
+    log.spawn(flow, 2, deadline_ms=10)
+    log.advance(20)
+    log.do(cancel_task={"task_id": log.children(flow.task_id).tasks[0].task_id})
+    log.fail(flow, permanent=True)
+    assert (requeue(log, flow), log.states()) == (3, "BLOCKED SCHEDULED FAILED FAILED")
+    log.do(send_signal={"task_id": flow.task_id, "signal": "verdict", "value": b"yes"})
+    assert log.states() == "BLOCKED COMPLETED PENDING FAILED"
+    log.advance(1)
+    assert log.states() == "PENDING COMPLETED PENDING PENDING"

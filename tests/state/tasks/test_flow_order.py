@@ -56,3 +56,14 @@ def test_children_from_before_the_upgrade_keep_their_place():
     log.spawn(flow, 1, 1, payload=b"after")
     assert claims(log) == "after plain before"
     log.check_snapshots()
+
+
+def test_a_signal_that_a_flow_does_not_wait_for_leaves_its_age(log):
+    flow_id = log.map(log.begin(payload=b"flow"), 1)
+    child = log.take("part")
+    log.advance(60_000)
+    log.enqueue(payload=b"later")
+    log.advance(120_000)
+    log.do(send_signal={"task_id": flow_id, "signal": "verdict", "value": b"yes"})
+    log.complete(child)
+    assert claims(log) == "flow later"

@@ -105,3 +105,16 @@ def test_the_output_of_failed_attempts_makes_room_except_what_a_checkpoint_keeps
         log.fail(each)
     assert [len(read(log, tasks[at]).data) for at in (0, -1)] == [3, MAX_OUTPUT_PIECE_BYTES]
     log.enqueue("a", payload=bytes(MIB))
+
+
+@pytest.mark.parametrize("kept_bytes", [3, 4])
+def test_a_task_runs_again_after_a_full_queue_has_left_only_its_kept_output(log, task, kept_bytes):
+    write(log, task, 0, b"page")
+    log.do(extend_claim=log.held(task, checkpoint=b"1", kept_output_bytes=kept_bytes))
+    log.fail(task, retry_delay_ms=1)
+    log.do(enqueue_tasks={"tasks": [{"task_type": "a"}] * 21})
+    reasons = [write(log, each, 0, bytes(MIB)) for each in log.claim(task.claimed_by, 21)]
+    assert (reasons[-1], read(log, task).data) == ("QUEUE_FULL", b"page"[:kept_bytes])
+    log.advance(1)
+    [again] = log.claim(task.claimed_by)
+    assert (again.task_id, again.kept_output_bytes) == (task.task_id, kept_bytes)

@@ -76,3 +76,16 @@ def test_a_newer_claim_that_was_released_does_not_inherit_the_wait_of_the_older(
     log.advance(WAITING_RESULT_MS)
     log.do(release_task=log.held(newer := log.take("part")))
     assert [offer_result(log, each, b"small") for each in (older, newer)] == ["STALE_CLAIM"] * 2
+
+
+def test_a_delay_that_was_renewed_during_a_skip_moves_back_with_the_skip():
+    """The second try comes before the overdue timer, so it leaves no event."""
+    log, child = full()
+    offer(log, child)
+    real_ms = log.now_ms
+    log.do(catch_up={"to_ms": real_ms + 86_400_000, "clocks": 2, "agreed": True})
+    log.now_ms = log.machine.elapsed_ms
+    assert offer(log, child) == "QUEUE_FULL"
+    log.do(catch_up={"to_ms": real_ms, "clocks": 2, "agreed": True})
+    log.do(take_back_skips={})
+    assert log.task(child.task_id).available_time.ToMilliseconds() == real_ms + WAITING_RESULT_MS
