@@ -9,42 +9,48 @@ from __future__ import annotations
 import asyncio
 from concurrent.futures import Future
 from dataclasses import dataclass
-from weakref import WeakKeyDictionary
+from typing import TYPE_CHECKING
 
 import grpc
 from gaia.cluster.v1.cluster_pb2 import GetStatusRequest, GetStatusResponse
 
-from gaia_grpc.client.peer import Peer
+if TYPE_CHECKING:
+    from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
 
 
 @dataclass(eq=False)
 class _Request:
     rpc: grpc.aio.UnaryUnaryCall[GetStatusRequest, GetStatusResponse]
-    repeat_after: Future[None] | None = None
+    is_interrupted: bool = False
 
 
-_open_requests: WeakKeyDictionary[Peer, list[_Request]] = WeakKeyDictionary()
+class StatusRequests:
+    """The open requests of one connection."""
 
+    def __init__(self) -> None:
+        self._open: list[_Request] = []
+        self._pause: Future[None] | None = None
 
-async def request_status(peer: Peer, timeout: float) -> GetStatusResponse:
-    """Calls `GetStatus`, and repeats the call if it is interrupted."""
-    requests = _open_requests.setdefault(peer, [])
-    while True:
-        request = _Request(peer.cluster.GetStatus(GetStatusRequest(), timeout=timeout))
-        requests.append(request)
-        try:
-            return await request.rpc
-        except asyncio.CancelledError:
-            task = asyncio.current_task()
-            if request.repeat_after is None or task is None or task.cancelling():
-                raise
-        finally:
-            requests.remove(request)
-        await asyncio.wrap_future(request.repeat_after)
+    async def get(self, stub: ClusterServiceAsyncStub, timeout: float) -> GetStatusResponse:
+        """Calls `GetStatus`, and repeats the call if it is interrupted."""
+        while True:
+            # A pool forks several times in a row, so the next pause may have begun meanwhile.
+            while self._pause is not None and not self._pause.done():
+                await asyncio.wrap_future(self._pause)
+            request = _Request(stub.GetStatus(GetStatusRequest(), timeout=timeout))
+            self._open.append(request)
+            try:
+                return await request.rpc
+            except asyncio.CancelledError:
+                task = asyncio.current_task()
+                if not request.is_interrupted or task is None or task.cancelling():
+                    raise
+            finally:
+                self._open.remove(request)
 
-
-def interrupt_status_requests(peer: Peer, until: Future[None]) -> None:
-    """Cancels the open requests. They are sent again once `until` is done."""
-    for request in _open_requests.get(peer, ()):
-        request.repeat_after = until
-        request.rpc.cancel()
+    def interrupt(self, until: Future[None]) -> None:
+        """Cancels the open requests, and sends none before `until` is done."""
+        self._pause = until
+        for request in self._open:
+            request.is_interrupted = True
+            request.rpc.cancel()

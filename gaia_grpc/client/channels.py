@@ -22,7 +22,6 @@ from weakref import WeakSet
 import grpc
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc.client._status_requests import request_status
 from gaia_grpc.client.peer import CHANNEL_OPTIONS as CHANNEL_OPTIONS
 from gaia_grpc.client.peer import MAX_MESSAGE_SIZE_BYTES as MAX_MESSAGE_SIZE_BYTES
 from gaia_grpc.client.peer import Peer as Peer
@@ -59,7 +58,7 @@ async def peer_status(peer: Peer, timeout: float) -> Status | None:
         peer.cluster_id = ""  # this call opens a connection, and others may use it before it ends
     began_s = asyncio.get_running_loop().time()
     try:
-        status = await request_status(peer, timeout)
+        status = await peer.status_requests.get(peer.cluster, timeout)
     except grpc.aio.AioRpcError as error:
         peer.cluster_id = ""
         is_proxy = to_gaia_error(error).instance_reason == PROXY_ERROR

@@ -20,6 +20,7 @@ from gaia.metrics.v1.metrics_pb2_grpc import MetricsServiceStub
 from gaia.session.v1.session_pb2_grpc import SessionServiceStub
 from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
+from gaia_grpc.client._status_requests import StatusRequests
 from gaia_grpc.client.calls.groups import CallGroups
 from gaia_grpc.common.channels import CONNECT_OPTIONS, SHUFFLE
 from gaia_grpc.common.credentials import Credentials
@@ -78,6 +79,8 @@ class Peer:
         """The cluster that the peer named on its present connection; empty if it was not asked."""
         self.silent_since = math.inf
         """Loop time since which no request for its status has had a response."""
+        self.status_requests = StatusRequests()
+        """The SDK's own open requests for its status."""
         self.responses = 0
         self.node_ids: set[str] = set()
         """The peers that have sent these responses."""

@@ -54,6 +54,17 @@ async def test_the_request_for_the_members_ends_before_a_fork_and_is_repeated_af
     assert peers[1].address in known.addresses
 
 
+async def test_it_is_not_repeated_during_the_next_fork_of_a_pool(peers, discovering):
+    client, _ = discovering
+    ((_, discovery),) = client.connection._supervisor.peers._requests.values()
+    for _ in range(2):
+        with fork():
+            await asyncio.sleep(PAUSE_S)
+            assert len(peers[0].of("GetStatus")) == 1
+    await asyncio.wait_for(discovery, PATIENCE_S)
+    assert len(peers[0].of("GetStatus")) == 2
+
+
 @pytest.mark.parametrize("has_noticed_the_fork", [False, True])
 async def test_it_is_not_repeated_if_its_task_is_cancelled_during_the_fork(
     peers, discovering, has_noticed_the_fork

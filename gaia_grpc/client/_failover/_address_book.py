@@ -9,7 +9,6 @@ from contextlib import suppress
 
 import grpc
 
-from gaia_grpc.client._status_requests import interrupt_status_requests
 from gaia_grpc.client.channels import CHECK_TIMEOUT_S, PeerSet, Status, peer_status
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.http2.choice import GRPCIO
@@ -63,7 +62,7 @@ class AddressBook(PeerSet):
     def interrupt_requests(self, until: Future[None]) -> None:
         """Cancels the RPCs of the running requests for a status, which repeat them later."""
         for peer in (*self._peers.values(), *self._replaced):
-            interrupt_status_requests(peer, until)
+            peer.status_requests.interrupt(until)
 
     async def drain(self) -> None:
         """Lets grpcio deliver the ends of cancelled calls, before the event loop may close.
