@@ -32,12 +32,20 @@ class StatusRequests:
         self._pause: Future[None] | None = None
 
     async def get(self, stub: ClusterServiceAsyncStub, timeout: float) -> GetStatusResponse:
-        """Calls `GetStatus`, and repeats the call if it is interrupted."""
+        """Calls `GetStatus`, and repeats the call if it is interrupted.
+
+        A repetition that begins after `timeout` is not interrupted. Otherwise a program that forks
+        all the time would never learn of the other peers.
+        """
+        loop = asyncio.get_running_loop()
+        until_s = loop.time() + timeout
         while True:
             # A pool forks several times in a row, so the next pause may have begun meanwhile.
             while self._pause is not None and not self._pause.done():
                 await asyncio.wrap_future(self._pause)
             request = _Request(stub.GetStatus(GetStatusRequest(), timeout=timeout))
+            if loop.time() >= until_s:
+                return await request.rpc
             self._open.append(request)
             try:
                 return await request.rpc

@@ -2,9 +2,11 @@
 
 import asyncio
 from contextlib import contextmanager
+from unittest.mock import patch
 
 import pytest
 
+from gaia_grpc.client.channels import CHECK_TIMEOUT_S
 from gaia_grpc.client.process import _forks
 from tests.client.fake_peer import never
 from tests.client.test_locks import Lock
@@ -62,6 +64,29 @@ async def test_it_is_not_repeated_during_the_next_fork_of_a_pool(peers, discover
             await asyncio.sleep(PAUSE_S)
             assert len(peers[0].of("GetStatus")) == 1
     await asyncio.wait_for(discovery, PATIENCE_S)
+    assert len(peers[0].of("GetStatus")) == 2
+
+
+async def test_forks_do_not_delay_it_for_longer_than_its_timeout(peers, discovering):
+    client, _ = discovering
+    ((_, discovery),) = client.connection._supervisor.peers._requests.values()
+    has_arrived, may_respond = asyncio.Event(), asyncio.Event()
+
+    async def hold(request, context):
+        has_arrived.set()
+        await may_respond.wait()
+        return peers[0].status
+
+    peers[0].answers["GetStatus"] = hold
+    loop = asyncio.get_running_loop()
+    time = loop.time
+    with patch.object(loop, "time", lambda: time() + CHECK_TIMEOUT_S):
+        with fork():
+            await asyncio.sleep(PAUSE_S)
+        await asyncio.wait_for(has_arrived.wait(), PATIENCE_S)
+        with fork():
+            may_respond.set()
+            await asyncio.wait_for(discovery, PATIENCE_S)
     assert len(peers[0].of("GetStatus")) == 2
 
 

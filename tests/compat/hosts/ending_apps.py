@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable
 
 from gaia_grpc.client import BlockingClient, Client, connect_blocking
+from gaia_grpc.client._failover import _address_book
 from gaia_grpc.client.process import loop_end
 from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.errors import GaiaError
@@ -132,6 +133,7 @@ def children_of_idle_clients(address):
 
 def children_during_discovery(address):
     """The peer leaves the requests for its status open. One loop runs in another thread."""
+    _address_book.CHECK_TIMEOUT_S = 600  # a busy machine may fork for longer than the default
 
     async def main():
         async with Client.connect(address, connect_timeout=0) as client:
