@@ -5,6 +5,7 @@ from contextlib import contextmanager
 from unittest.mock import patch
 
 import pytest
+from gaia.lock.v1 import lock_pb2
 
 from gaia_grpc.client.channels import CHECK_TIMEOUT_S
 from gaia_grpc.client.process import _forks
@@ -12,7 +13,12 @@ from tests.client.fake_peer import never
 from tests.client.test_locks import Lock
 from tests.support.patience import PATIENCE_S
 
-PAUSE_S = 0.1
+
+async def round_trips(client):
+    """What the client was about to send reaches the peer first. The stubs start no discovery."""
+    stub = client.connection._supervisor.peers.preferred.locks
+    for _ in range(3):
+        await stub.GetLock(lock_pb2.GetLockRequest(name="door"))
 
 
 @contextmanager
@@ -50,7 +56,7 @@ async def test_the_request_for_the_members_ends_before_a_fork_and_is_repeated_af
     ((_, discovery),) = known._requests.values()
     with fork():
         await asyncio.wait([handler], timeout=PATIENCE_S)
-        await asyncio.sleep(PAUSE_S)
+        await round_trips(client)
         assert len(peers[0].of("GetStatus")) == 1
     await asyncio.wait_for(discovery, PATIENCE_S)
     assert peers[1].address in known.addresses
@@ -61,7 +67,7 @@ async def test_it_is_not_repeated_during_the_next_fork_of_a_pool(peers, discover
     ((_, discovery),) = client.connection._supervisor.peers._requests.values()
     for _ in range(2):
         with fork():
-            await asyncio.sleep(PAUSE_S)
+            await round_trips(client)
             assert len(peers[0].of("GetStatus")) == 1
     await asyncio.wait_for(discovery, PATIENCE_S)
     assert len(peers[0].of("GetStatus")) == 2
@@ -82,7 +88,7 @@ async def test_forks_do_not_delay_it_for_longer_than_its_timeout(peers, discover
     time = loop.time
     with patch.object(loop, "time", lambda: time() + CHECK_TIMEOUT_S):
         with fork():
-            await asyncio.sleep(PAUSE_S)
+            await round_trips(client)
         await asyncio.wait_for(has_arrived.wait(), PATIENCE_S)
         with fork():
             may_respond.set()
@@ -97,10 +103,10 @@ async def test_it_is_not_repeated_if_its_task_is_cancelled_during_the_fork(
     client, _ = discovering
     with fork():
         if has_noticed_the_fork:
-            await asyncio.sleep(PAUSE_S)
+            await round_trips(client)
         client.connection._supervisor.peers.cancel_requests()
-        await asyncio.sleep(PAUSE_S)
-    await asyncio.sleep(PAUSE_S)
+        await round_trips(client)
+    await round_trips(client)
     assert len(peers[0].of("GetStatus")) == 1
 
 
@@ -112,11 +118,11 @@ async def test_it_goes_on_while_a_call_is_open(peers, discovering):
         has_arrived.set()
         await never(request, context)
 
-    peers[0].answers["GetLock"] = hold
-    call = asyncio.create_task(client.locks.get("door"))
+    peers[0].answers["GetTask"] = hold
+    call = asyncio.create_task(client.tasks.get("t1"))
     await asyncio.wait_for(has_arrived.wait(), PATIENCE_S)
     with fork():
-        await asyncio.sleep(PAUSE_S)
+        await round_trips(client)
     assert not handler.done()
     call.cancel()
     await asyncio.wait([call])
