@@ -2054,6 +2054,7 @@ class ListTasksRequest(_message.Message):
     IDEMPOTENCY_KEY_FIELD_NUMBER: _builtins.int
     AFTER_TASK_ID_FIELD_NUMBER: _builtins.int
     BEST_MATCH_FIELD_NUMBER: _builtins.int
+    CHANGED_SINCE_FIELD_NUMBER: _builtins.int
     page_size: _builtins.int
     """Most tasks to return, 1 to 1,000; 0 is 100."""
     page_token: _builtins.str
@@ -2083,6 +2084,10 @@ class ListTasksRequest(_message.Message):
     by the same principal and school would return. If there is none, the newest task without a
     parent that has this key and this school; a call without a school gets one without a school.
     """
+    @_builtins.property
+    def changed_since(self) -> _timestamp_pb2.Timestamp:
+        """May leave out the tasks whose update_time is earlier. Older peers ignore it."""
+
     def __init__(
         self,
         *,
@@ -2098,10 +2103,11 @@ class ListTasksRequest(_message.Message):
         idempotency_key: _builtins.str = ...,
         after_task_id: _builtins.str = ...,
         best_match: _builtins.bool = ...,
+        changed_since: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["changed_since", b"changed_since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_task_id", b"after_task_id", "best_match", b"best_match", "claimed_by", b"claimed_by", "consistency", b"consistency", "idempotency_key", b"idempotency_key", "newest_first", b"newest_first", "page_size", b"page_size", "page_token", b"page_token", "parent_task_id", b"parent_task_id", "state", b"state", "task_type", b"task_type", "with_results", b"with_results"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_task_id", b"after_task_id", "best_match", b"best_match", "changed_since", b"changed_since", "claimed_by", b"claimed_by", "consistency", b"consistency", "idempotency_key", b"idempotency_key", "newest_first", b"newest_first", "page_size", b"page_size", "page_token", b"page_token", "parent_task_id", b"parent_task_id", "state", b"state", "task_type", b"task_type", "with_results", b"with_results"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4219,6 +4225,7 @@ class WriteOutputRequest(_message.Message):
     SESSION_ID_FIELD_NUMBER: _builtins.int
     OFFSET_FIELD_NUMBER: _builtins.int
     DATA_FIELD_NUMBER: _builtins.int
+    SKIPPED_CRC32_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The task."""
     claim_token: _builtins.int
@@ -4229,6 +4236,10 @@ class WriteOutputRequest(_message.Message):
     """Number of bytes that this attempt has written before data."""
     data: _builtins.bytes
     """The bytes to append."""
+    skipped_crc32: _builtins.int
+    """CRC-32 of the bytes before offset. With it and no data, a task that has waited confirms its
+    earlier output. If that differs, or below feature level 31, the reason is OUTPUT_OFFSET.
+    """
     def __init__(
         self,
         *,
@@ -4237,12 +4248,15 @@ class WriteOutputRequest(_message.Message):
         session_id: _builtins.str = ...,
         offset: _builtins.int = ...,
         data: _builtins.bytes = ...,
+        skipped_crc32: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_skipped_crc32", b"_skipped_crc32", "skipped_crc32", b"skipped_crc32"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "data", b"data", "offset", b"offset", "session_id", b"session_id", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_skipped_crc32", b"_skipped_crc32", "claim_token", b"claim_token", "data", b"data", "offset", b"offset", "session_id", b"session_id", "skipped_crc32", b"skipped_crc32", "task_id", b"task_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__skipped_crc32: _TypeAlias = _typing.Literal["skipped_crc32"]  # noqa: Y015
+    _WhichOneofArgType__skipped_crc32: _TypeAlias = _typing.Literal["_skipped_crc32", b"_skipped_crc32"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__skipped_crc32) -> _WhichOneofReturnType__skipped_crc32 | None: ...
 
 Global___WriteOutputRequest: _TypeAlias = WriteOutputRequest  # noqa: Y015
 
