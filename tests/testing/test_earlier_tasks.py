@@ -1,5 +1,7 @@
 """The plugin cancels the tasks of earlier tests."""
 
+from gaia.task.v1.task_pb2 import TASK_STATE_CANCELLED, TASK_STATE_PENDING
+
 from gaia_grpc.client import connect_blocking, new_task
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.testing._earlier_tasks import CONCURRENT_CALLS, EarlierTasks
@@ -20,3 +22,20 @@ def test_many_tasks_do_not_each_wait_for_the_disk(cluster1, monkeypatch):
     earlier.end_test()
     earlier.cancel()
     assert (calls[:2], calls.count(1)) == (["began", "began"], count)
+
+
+def test_a_task_stays_its_fixtures_if_a_test_enqueues_its_key_again(cluster1):
+    earlier = EarlierTasks()
+    with connect_blocking(cluster1.addresses) as client:
+        of_fixture, of_test = (client.tasks.enqueue("marked").task_id for _ in range(2))
+        earlier.belongs_to_test = False
+        earlier.after_enqueue(cluster1.addresses, "essay-1", of_fixture)
+        earlier.belongs_to_test = True
+        earlier.after_enqueue(cluster1.addresses, "essay-1", of_fixture)
+        earlier.after_enqueue(cluster1.addresses, "essay-2", of_test)
+        earlier.end_test()
+        earlier.cancel()
+        earlier.frees_keys = True
+        earlier.before_enqueue(cluster1.addresses, "essay-1")
+        states = [client.tasks.get(each).task.state for each in (of_fixture, of_test)]
+    assert states == [TASK_STATE_PENDING, TASK_STATE_CANCELLED]
