@@ -166,11 +166,16 @@ def batch_of(size):
 
 @pytest.mark.parametrize(
     ("stuck_mib", "size", "is_sent"),
-    [([12] * 3, 200_000, True), ([12], 3 << 20, True), ([3] * 2, 3 << 20, False)],
-    ids=["a smaller one passes", "one never fills the window", "two do"],
+    [
+        ([12] * 3, (2 << 20) - 100, True),
+        ([3], 12 << 20, True),
+        ([4], 2 << 20, False),
+        ([3] * 2, 3 << 20, False),
+    ],
+    ids=["a smaller one passes", "3 MiB leave room", "4 MiB fill the window", "so do two of 3 MiB"],
 )
 @pytest.mark.ordered_tasks
-async def test_the_largest_calls_go_two_at_a_time(monkeypatch, stuck_mib, size, is_sent):
+async def test_the_largest_calls_have_their_own_window(monkeypatch, stuck_mib, size, is_sent):
     async def attempt(call):
         return call._request if call._request is late else await asyncio.Future()
 

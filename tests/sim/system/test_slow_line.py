@@ -1,4 +1,4 @@
-"""A backup fills a slow line for longer than a call may take, yet a quiet period keeps its limits.
+"""Backups and large calls fill a slow line, yet the calls beside them keep their time limits.
 
 The simulation changes its process permanently, so the test runs it in another one.
 """
@@ -10,7 +10,11 @@ import sys
 from contextlib import aclosing
 from pathlib import Path
 
+import pytest
+
+from gaia_grpc.client import new_task
 from tests.sim.system.checks.quiet import quiet_period
+from tests.sim.system.kernel import KERNEL
 from tests.sim.system.plan import QUEUED_BYTES, Plan
 from tests.sim.system.run import found, run
 from tests.sim.system.users.raw import RawClient
@@ -22,13 +26,14 @@ import pathlib, sys
 from tests.sim.system import stdlib
 stdlib.replace_before_imports()
 from tests.sim.system.test_slow_line import simulate
-simulate(pathlib.Path(sys.argv[1]))
+simulate(pathlib.Path(sys.argv[1]), sys.argv[2])
 """
 
 
-def test_a_backup_delays_no_call_of_another_scenario(tmp_path):
+@pytest.mark.parametrize("case", ["backup", "import"])
+def test_large_transfers_make_no_other_call_time_out(tmp_path, case):
     done = subprocess.run(
-        [sys.executable, "-c", PROGRAM, tmp_path],
+        [sys.executable, "-c", PROGRAM, tmp_path, case],
         cwd=Path(__file__).parents[3],
         capture_output=True,
         text=True,
@@ -44,7 +49,7 @@ async def read_during_backup(world):
         await backup
 
 
-async def direct(world):
+async def back_up(world):
     await found(world)
     draw = world.random("payload")
     async with world.connect(draw) as client:
@@ -55,7 +60,21 @@ async def direct(world):
     assert world.timeline.counts["backups"] == 1
 
 
-def simulate(folder):
+async def import_scans(world):
+    """Each batch needs 3 s of the line, and an attempt has 5 s."""
+    await found(world)
+    draw = world.random("payload")
+    batches = [[new_task("scan", draw.randbytes(100_000)) for _ in range(45)] for _ in range(4)]
+    async with world.connect(draw) as client:
+        await client.tasks.enqueue("first")
+        asyncio.get_running_loop().machine.bytes_per_s = 1_500_000
+        began_s = KERNEL.now
+        await asyncio.gather(*(client.tasks.enqueue_batch(each) for each in batches))
+    assert 12 < KERNEL.now - began_s < 15, "each batch must pass the line exactly once"
+
+
+def simulate(folder, case):
+    direct = {"backup": back_up, "import": import_scans}[case]
     result = run(Plan(1, bytes_per_s=347_000), folder, is_verbose=True, direct=direct)
     print(result.timeline, *result.violations, sep="\n", flush=True)
     # The peers still run, so an ordinary exit would wait for them.
