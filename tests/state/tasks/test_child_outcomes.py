@@ -3,6 +3,7 @@
 import pytest
 
 from gaia_grpc.common.task_parts import MAX_CHILDREN
+from gaia_grpc.state.base.commands import LONG_FLOWS_LEVEL
 from gaia_grpc.state.tasks import dependencies
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk, skipped, sums
@@ -148,3 +149,40 @@ def test_a_signal_wakes_a_requeued_flow_only_after_all_its_children_have_followe
     assert log.states() == "BLOCKED COMPLETED PENDING FAILED"
     log.advance(1)
     assert log.states() == "PENDING COMPLETED PENDING PENDING"
+
+
+@pytest.mark.parametrize("level", [LONG_FLOWS_LEVEL - 1, LONG_FLOWS_LEVEL])
+@pytest.mark.parametrize("is_open", [False, True])
+def test_a_filter_requeues_the_child_of_a_map_that_is_open_beside_a_newer_sleep(level, is_open):
+    log = FlowLog(level=level)
+    flow = log.begin()
+    for index in range(2):
+        log.spawn(flow, 1, idempotency_key=f"essays/{index}/x")
+    log.fail(log.take("part"), permanent=True)
+    if not is_open:
+        log.complete(log.take("part"))
+    log.do(add_wait=log.held(flow, sleep="reminder", duration_ms=60_000))
+    log.suspend(flow)
+    _, steps = bulk(log, "REQUEUE", task_type="part")
+    is_requeued = is_open and level == LONG_FLOWS_LEVEL
+    assert (sums(steps)[0], skipped(steps)) == (is_requeued, not is_requeued)
+
+
+def test_a_used_failure_stays_used_when_a_later_child_without_a_map_is_open(log):
+    log.spawn(flow := log.begin(), 1)
+    log.fail(child := log.take("part"), permanent=True)
+    log.do(extend_claim=log.held(flow, checkpoint=STEP))
+    log.spawn(flow, 1, first=1)
+    log.suspend(flow)
+    assert log.task(child.task_id).outcome_used
+
+
+@pytest.mark.parametrize(
+    ("checkpoint", "is_used"),
+    [(STEP + EVENT, False), (STEP + EVENT + STEP, True), (EVENT + STEP, False), (b"own", True)],
+)
+def test_only_a_further_step_uses_a_failure(log, checkpoint, is_used):
+    log.do(extend_claim=log.held(flow := log.begin(), checkpoint=STEP))
+    log.do(extend_claim=log.held(flow := fail_map(log, flow, "a"), checkpoint=checkpoint))
+    log.fail(flow, permanent=True)
+    assert log.children(flow.task_id).tasks[0].outcome_used == is_used
