@@ -15,6 +15,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 from gaia_grpc.common.task_parts import (
+    MAX_CHILDREN,
     MAX_MAILBOX_BYTES,
     MAX_MESSAGES,
     PARENT_ENDED,
@@ -24,7 +25,7 @@ from gaia_grpc.common.task_parts import (
     wait_key,
 )
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.tasks.endings import TaskEndings
@@ -117,7 +118,7 @@ class TaskSignals:
             raise refused(refusal.ALREADY_EXISTS, "SIGNAL_ALREADY_SENT", text)
         self._check_first_and_in_time(parent, None, body.mailbox)
         earlier = self._store.children.mailboxes.messages(parent, body.mailbox)
-        self._check_room(earlier, body)
+        self._check_room(parent, earlier, body)
         self._store.memory.admit_growth(parent, len(body.value), "message")
         signal = _signal_of_message(body.mailbox, len(earlier))
         self._endings.complete(self._add(parent, key, EARLY_SIGNAL, 0), body.value, None)
@@ -131,7 +132,9 @@ class TaskSignals:
         if not is_plain_id(name):  # mailboxes.py splits the keys at slashes
             raise refusal.invalid("mailbox", f"mailbox {PLAIN_RULE}")
 
-    def _check_room(self, earlier: Sequence[int], body: task_pb2.SendSignalRequest) -> None:
+    def _check_room(
+        self, parent: Task, earlier: Sequence[int], body: task_pb2.SendSignalRequest
+    ) -> None:
         self._context.work.spent_us += len(earlier) // MESSAGES_PER_US
         messages = filter(None, map(self._store.numbered, earlier))
         size_bytes = len(body.value) + sum([len(each.result) for each in messages])
@@ -139,6 +142,12 @@ class TaskSignals:
             text = (
                 f"the mailbox {body.mailbox} of task {body.task_id} is full: it takes "
                 f"{MAX_MESSAGES:,} messages and {MAX_MAILBOX_BYTES >> 20} MiB; start a new flow"
+            )
+            raise refusal.full("MAILBOX_FULL", text, retry=False)
+        has_all_children = len(self._store.children.current(parent)) >= MAX_CHILDREN
+        if has_all_children and self._context.feature_level >= LONG_FLOWS_LEVEL:
+            text = (
+                f"task {body.task_id} is full: it has {MAX_CHILDREN:,} children; start a new flow"
             )
             raise refusal.full("MAILBOX_FULL", text, retry=False)
 

@@ -3,8 +3,8 @@
 import pytest
 
 from gaia_grpc.common.task_parts import MAX_MAILBOX_BYTES, MAX_SIGNAL_BYTES
-from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
-from gaia_grpc.state.tasks import signals
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL
+from gaia_grpc.state.tasks import enqueue, signals
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import bulk
 from tests.state.tasks.small_queue import LARGE
@@ -148,6 +148,18 @@ def test_a_full_mailbox_refuses_for_good(log, monkeypatch):
     monkeypatch.setattr(signals, "MAX_MESSAGES", 2)
     outcomes = [log.post(flow_id, each, mailbox="small") for each in "abca"]
     assert outcomes == ["stored", "stored", "MAILBOX_FULL", "existing"]
+
+
+@pytest.mark.parametrize(
+    ("level", "reason"),
+    [(LONG_FLOWS_LEVEL - 1, "INVALID_ARGUMENT"), (LONG_FLOWS_LEVEL, "MAILBOX_FULL")],
+)
+def test_a_flow_with_all_its_children_refuses_a_message_as_full(level, reason, monkeypatch):
+    for module in (enqueue, signals):
+        monkeypatch.setattr(module, "MAX_CHILDREN", 3)
+    log = MailLog(level=level)
+    log.spawn(flow := log.begin(), 2)
+    assert [log.post(flow.task_id, each) for each in "aba"] == ["stored", reason, "existing"]
 
 
 def test_a_full_queue_refuses_messages():
