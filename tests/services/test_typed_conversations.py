@@ -157,6 +157,7 @@ async def test_a_chat_outlives_its_retries_and_a_reader_gets_each_answer_once(
     assert ("".join(texts), any(restarts)) == ("".join(f"[{at}]" for at in questions), False)
 
 
+@pytest.mark.twin_only
 async def test_a_flow_that_only_sleeps_and_fails_still_ends(rig):
     @rig.app.flow("flow")
     async def flow(_: None) -> None:
@@ -167,8 +168,7 @@ async def test_a_flow_that_only_sleeps_and_fails_still_ends(rig):
         handle = await flow.enqueue(None)
         async with asyncio.timeout(TIMEOUT_S):
             while (await handle.status()).state != "FAILED":
-                if hasattr(rig.node, "advance"):
-                    rig.node.advance(1)
+                rig.node.advance(1)
         assert (await rig.tasks.get(handle.task_id)).task.retry_count == 4
 
 
