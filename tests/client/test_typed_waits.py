@@ -276,7 +276,7 @@ def test_the_search_finds_exactly_the_timers_around_a_wait(module):
 
 
 async def test_a_flow_continues_if_the_search_for_timers_breaks(monkeypatch, caplog):
-    monkeypatch.setattr(_open_waits, "tasks_under_timers", lambda *_: [].missing)
+    monkeypatch.setattr(_open_waits, "awaited_futures", lambda *_: [].missing)
     assert await attempt(lambda: asyncio.gather(sleep("pause", DAY))) == [True]
     assert "can't check for timeouts" in caplog.text
 

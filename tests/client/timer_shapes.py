@@ -96,11 +96,11 @@ async def is_found(shape, search):
     task = await started
     for _ in range(5):
         await asyncio.sleep(0)
-    return task in search(main, function)
+    return search(main, function).get(task, False)
 
 
 def wrong_shapes(loop_factory=None):
-    search, wrong = runpy.run_path(str(SOURCE))["tasks_under_timers"], []
+    search, wrong = runpy.run_path(str(SOURCE))["awaited_futures"], []
     for name, shape in (LIMITED | UNLIMITED).items():
         with asyncio.Runner(loop_factory=loop_factory) as runner:
             if runner.run(is_found(shape, search)) != (name in LIMITED):

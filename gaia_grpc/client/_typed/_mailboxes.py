@@ -11,7 +11,9 @@ from dataclasses import dataclass, field
 from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.client._typed._children import Children, Wait
+from gaia_grpc.client._typed._limits import is_near, warn_of_limit
 from gaia_grpc.client.attempts import LOG
+from gaia_grpc.common.task_parts import MAX_MAILBOX_BYTES, MAX_MESSAGES
 from gaia_grpc.errors import GaiaError
 
 UNREAD = "flow %s ends without having read %d of its messages"
@@ -21,10 +23,22 @@ LAST_WAIT_S = 0.001
 @dataclass
 class _Position:
     read_count: int = 0
+    read_bytes: int = 0
+    warning_index: int | None = None
+    """The `read_count` at which the mailbox was first nearly full."""
     wait_count: int = 0
     """Waits for the next message so far."""
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Concurrent readers take turns, so that each message goes to one of them."""
+
+    def advance(self, size_bytes: int) -> None:
+        self.read_count += 1
+        self.read_bytes += size_bytes
+        self.wait_count = 0
+        if self.warning_index is None and (
+            is_near(self.read_count, MAX_MESSAGES) or is_near(self.read_bytes, MAX_MAILBOX_BYTES)
+        ):
+            self.warning_index = self.read_count
 
 
 class MailboxReaders:
@@ -40,11 +54,19 @@ class MailboxReaders:
         position = self._positions[mailbox]
         async with position.lock:
             wait = Wait("", "", mailbox, position.read_count, position.wait_count)
+            if (wait.read_count, wait.wait_index) == (position.warning_index, 0):
+                await self._warn_if_new(wait)
             position.wait_count += 1
             found = await perform(wait)
             if found.result:
-                position.read_count, position.wait_count = position.read_count + 1, 0
+                position.advance(len(found.result))
             return found
+
+    async def _warn_if_new(self, wait: Wait) -> None:
+        """Each replay gets here too, but only one run adds this wait."""
+        await self._children._read_once()
+        if self._children._with_key(wait.key) is None:
+            warn_of_limit(self._children.claim.task.task_id, f"its mailbox {wait.mailbox}")
 
     async def finish(self) -> None:
         """Tells the cluster of the last read messages, by a wait for the next. Warns of others."""

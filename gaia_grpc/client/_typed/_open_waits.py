@@ -8,7 +8,7 @@ from contextlib import suppress
 from gaia_grpc.client._typed._children import Children
 from gaia_grpc.client._typed._ending import Ending
 from gaia_grpc.client._typed._order import Call, Order, let_branches_run
-from gaia_grpc.client._typed._timers import tasks_under_timers
+from gaia_grpc.client._typed._timers import awaited_futures, function_in_io
 from gaia_grpc.client.attempts import LOG
 from gaia_grpc.client.jobs import Fail, _Suspend
 from gaia_grpc.errors import GaiaError
@@ -20,6 +20,10 @@ MAX_WATCHES = 16
 LOST_TIMER = (
     "a timeout or sleep of asyncio can't end the wait %r, since asyncio's timers stop while a flow "
     "waits. Use signal.wait(timeout=...), or sleep(name, duration, unless=signal)"
+)
+IO_OUTSIDE_STEPS = (
+    "flow %s leaves its worker for a wait while %s awaits something outside a step. That branch "
+    "gets no further until a wait ends, so move its I/O into a step"
 )
 
 
@@ -38,6 +42,8 @@ class OpenWaits:
         self._watchers: dict[Call, asyncio.Task[None]] = {}
         self._search: asyncio.Task[Fail | None] | None = None
         self._searched = asyncio.Event()
+        self._function_in_io: str | None = None
+        """What the last search has found."""
 
     async def wait_or_suspend(self, call: Call, group: str, suspend: _Suspend) -> None:
         """Returns once the children have finished. Ends the run once no step is in flight."""
@@ -52,6 +58,9 @@ class OpenWaits:
             while not await ending.wait_until_idle_or_added(call):
                 refusal = await self._timer_refusal()
                 if ending.is_idle or ending.is_over:
+                    if self._function_in_io and not ending.is_over and refusal is None:
+                        task_id = self._children.claim.task.task_id
+                        LOG.warning(IO_OUTSIDE_STEPS, task_id, self._function_in_io)
                     await ending.cancel_idle_function(refusal or self._delayed or suspend)
         finally:
             self._watchers.pop(call).cancel()
@@ -101,11 +110,13 @@ class OpenWaits:
     async def _find_lost_timer(self) -> Fail | None:
         await asyncio.sleep(0)  # an eager task begins inside its caller
         try:
-            tasks = tasks_under_timers(self._ending.main, self.function)
+            futures = awaited_futures(self._ending.main, self.function)
+            waits = {each.task for each in self._order.calls}
+            self._function_in_io = function_in_io(futures, waits, self.function)
         except Exception as error:  # another version of asyncio must not fail the flow
             LOG.warning("can't check for timeouts of asyncio around a wait: %r", error)
             return None
         for call in self._groups:
-            if call.is_timed and call.task in tasks:
+            if call.is_timed and futures.get(call.task):
                 return Fail(LOST_TIMER % call.name)
         return None

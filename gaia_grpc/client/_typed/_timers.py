@@ -1,4 +1,4 @@
-"""Finds the tasks that a timer of asyncio limits. Such a timer ends with the run, and never fires.
+"""Finds what a waiting flow awaits in vain, since it ends with the run: timers of asyncio, and I/O.
 
 asyncio has no interface for this, so this module reads the suspended coroutines and some private
 attributes. It only reads, and finds less if they change. It needs only the standard library, so
@@ -10,18 +10,22 @@ from __future__ import annotations
 import asyncio
 import gc
 import inspect
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Set
 from itertools import pairwise
 from types import CoroutineType, FunctionType, GeneratorType, MethodType
 from typing import Any
 
 _Awaited = Iterator[tuple[Iterable[object], bool]]
 """Futures, and whether a timer limits the wait for them."""
+_COORDINATION = ("asyncio.tasks", "asyncio.taskgroups", "asyncio.locks", "asyncio.queues")
 
 
-def tasks_under_timers(main: asyncio.Task[Any], function: object) -> set[object]:
-    """`function` is a suspended coroutine of `main`. The timers outside it are the worker's."""
-    found, seen = set[object](), set[tuple[object, bool]]()
+def awaited_futures(main: asyncio.Task[Any], function: object) -> dict[object, bool]:
+    """Returns all that `main` awaits, each with whether a timer limits it.
+
+    `function` is a suspended coroutine of `main`. The timers outside it are the worker's.
+    """
+    found, seen = dict[object, bool](), set[tuple[object, bool]]()
     pending: list[tuple[object, bool]] = [(main, False)]
     while pending:
         future, is_inside = item = pending.pop()
@@ -31,9 +35,33 @@ def tasks_under_timers(main: asyncio.Task[Any], function: object) -> set[object]
         coroutine = function if future is main else _coroutine_of(future)
         for others, is_timed in _awaited_by(future, coroutine):
             pending += [(each, is_inside or is_timed) for each in others]
-        if is_inside or is_timed:  # the last is that of the place where it is suspended
-            found.add(future)
+        # The last `is_timed` is that of the place where it is suspended.
+        found[future] = found.get(future) or is_inside or is_timed
     return found
+
+
+def function_in_io(futures: Collection[object], waits: Set[object], function: object) -> str | None:
+    """Returns the function of a branch that seems to await I/O. `waits` are tasks in waits."""
+    own_packages = _package_of(function), "gaia_grpc"
+    if any(_package_of(_coroutine_of(each)) not in own_packages for each in waits - {*futures}):
+        return None  # a library runs that wait, as for an agent's tool, and may be awaiting it
+    for index, future in enumerate(futures):
+        coroutine = _coroutine_of(future) if index else function  # the main task comes first
+        stack = [] if future in waits else list(_stack(coroutine))
+        if stack and _awaits_io(getattr(future, "_fut_waiter", None), stack):
+            own = [each for each in stack if _package_of(each) == own_packages[0]]
+            return (own[-1] if own else stack[0]).__qualname__
+    return None
+
+
+def _awaits_io(waiter: object, stack: list[CoroutineType[Any, Any, Any]]) -> bool:
+    """Tasks, locks and queues of asyncio lead to other branches. anyio also uses them for I/O."""
+    if not asyncio.isfuture(waiter) or isinstance(waiter, asyncio.Task):
+        return False
+    if getattr(waiter, "_children", ()) or any(_shielded(waiter)):
+        return False
+    is_coordination = _module_of(stack[-1]) in _COORDINATION and not _is_call_of(stack[-1], "sleep")
+    return not is_coordination or "anyio" in map(_package_of, stack)
 
 
 def _awaited_by(future: asyncio.Future[Any], coroutine: object) -> _Awaited:
@@ -99,6 +127,13 @@ def _stack(coroutine: object) -> Iterator[CoroutineType[Any, Any, Any]]:
 
 def _is_call_of(coroutine: CoroutineType[Any, Any, Any], name: str) -> bool:
     """`name` is that of a function of asyncio."""
-    if coroutine.__qualname__ != name or coroutine.cr_frame is None:
-        return False
-    return str(coroutine.cr_frame.f_globals.get("__name__")).startswith("asyncio.")
+    return coroutine.__qualname__ == name and _package_of(coroutine) == "asyncio"
+
+
+def _module_of(coroutine: object) -> str:
+    frame = getattr(coroutine, "cr_frame", None)
+    return str(frame.f_globals.get("__name__")) if frame else ""
+
+
+def _package_of(coroutine: object) -> str:
+    return _module_of(coroutine).partition(".")[0]
