@@ -73,6 +73,7 @@ OUTPUTS = (
     "tasks dead --by-cause",
     "tasks list --key key-1 --newest-first",
     "tasks signal t-000000000001 verdict --value true",
+    "tasks signal t-000000000001 inbox --mailbox --value true",
     "tasks stats",
     "tasks enqueue grade --payload essay --deadline 1h",
     "tasks cancel t-000000000001",

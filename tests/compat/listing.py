@@ -26,6 +26,7 @@ STUDENTS = {
     "closed": [("xxx", MEDIUM), ("ooooo", LOW)],
     "improving": [("xxxxx", HIGH), ("hhhho", MEDIUM)],
     "relapsed": [("xxx", MEDIUM), ("ooooo", LOW), ("xxxxx", HIGH)],
+    "wavering": [("xxx", MEDIUM), ("ooooo", LOW), ("xxxxx", HIGH), ("o" * 10, LOW)],
 }
 """The batches of each student, each with the severity that she has after it."""
 SLOW_STEP_MS = 35_000
@@ -61,6 +62,17 @@ def standing(peer, run):
     }
 
 
+def listings(peer, run):
+    """Returns the start, end and severity of each listing in the lesson's record, by student."""
+    [lesson] = peer.ask("LessonService/ListLessons", room_of(run))["lessons"]
+    return {
+        student["student_id"].removesuffix(f"-{run}"): [
+            [each["start_ms"], each["end_ms"], each["severity"]] for each in student["alerts"]
+        ]
+        for student in lesson["students"]
+    }
+
+
 def send_batches(peer, run, place):
     batches = {name: each[place] for name, each in STUDENTS.items() if place < len(each)}
     for name, (marks, _) in batches.items():
@@ -92,8 +104,8 @@ def teach(peer, run):
     act("SnoozeAlert", "asking", duration="7200s", answers_until_ms=1)
     act("RecordIntervention", "asking", student_id=f"asking-{run}", kind="help", answers_until_ms=1)
     act("ResolveAlert", "asking", answers_until_ms=1)
-    send_batches(peer, run, 1)
-    send_batches(peer, run, 2)
+    for place in (1, 2, 3):
+        send_batches(peer, run, place)
     for name in ("dismissed", "closed"):
         act("ResolveAlert", name)
 

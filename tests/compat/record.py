@@ -13,9 +13,9 @@
     cell.tar.xz     s1                 the store of a NATS server with one cell
                     answers.json
 
-and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `waits.py`, `open_alerts.py`,
-`listing.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers that open a record get
-the clock of its end, `wall_ms` in its answers.
+and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `waits.py`, `mailboxes.py`,
+`open_alerts.py`, `listing.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers that
+open a record get the clock of its end, `wall_ms` in its answers.
 
 A record contains:
 
@@ -28,6 +28,7 @@ A record contains:
   results that the release gave them;
 - open alerts of each pattern, and waiting flows that have caught errors;
 - sleeping flows, early signals, the callers who own them, and alerts whose severity has fallen;
+- unread messages, races of waits, callers who follow a type, and students who were listed twice;
 - a machine set up by `gaia init`, and the release's code.
 
 Older records omit features that their release did not have. No record contains a complete exchange
@@ -49,7 +50,7 @@ To record a release:
 3. Run these commands on Linux, in a checkout of the release with its own .venv, and commit the new
    files:
 
-    python -m tests.compat.record 0.9.0     # the version; takes some minutes, and writes about 3 MB
+    python -m tests.compat.record 0.10.0    # the version; takes some minutes, and writes about 3 MB
     make proto-image                        # the contracts that `buf breaking` compares with
 
 4. Add the hashes of changed systemd units to `RELEASED_UNITS` in gaia_grpc/cli/init/adoption.py.
@@ -75,7 +76,7 @@ from gaia_grpc import __version__
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
-from tests.compat import fallbacks, flows, listing, open_alerts, waits
+from tests.compat import fallbacks, flows, listing, mailboxes, open_alerts, waits
 from tests.compat.calls import Peer
 from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
@@ -109,6 +110,7 @@ PRINCIPALS = {
     "all-apps": "--role app --all-classrooms",
     "door": "--role door --prefix moodle: --prefix opal:",
     "shop": "--role caller --task-type review --task-type remind",
+    "site": "--role caller --task-type review --follow-type remind",
 }
 """The options of `gaia access add` for each name."""
 SECURE_OUTPUTS = ("access list", "access list kim", "audit --since 36500d", "lms list")
@@ -137,6 +139,7 @@ def record(folder: Path) -> None:
         "flows": fill_flows,
         "fallbacks": fill_fallbacks,
         "waits": fill_waits,
+        "mailboxes": fill_mailboxes,
         "alerts": fill_alerts,
         "listing": fill_listing,
     }
@@ -307,6 +310,25 @@ def fill_waits(kept: Path) -> dict[str, Any]:
         return answers | {"finished": of_callers.finish(shift_ms=0)}
 
 
+def fill_mailboxes(kept: Path) -> dict[str, Any]:
+    """Stores a secure peer with mailboxes and races, and its sealed backup; returns the answers."""
+    with lasting_certificates(), Cluster(1, secure=True) as cluster:
+        (kept / "files").mkdir(mode=0o700)
+        shutil.copy(cluster.credentials, kept / "files")
+        followed = mailboxes.FollowedFlows(cluster, kept / "files")
+        with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            answers = {
+                "paid_calls": followed.leave_waiting(peer),
+                "ids": followed.ids,
+                "rights": followed.rights(peer),
+                "observed": followed.observe(),
+                "open_waits": waits.open_waits(peer),
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
+        return answers | {"finished": followed.finish(0, answers["observed"])}
+
+
 def fill_alerts(kept: Path) -> dict[str, Any]:
     """Stores a peer with open alerts of each pattern, and its backup; returns the answers."""
     with Cluster(1) as cluster:
@@ -331,6 +353,7 @@ def fill_listing(kept: Path) -> dict[str, Any]:
             filters = ({"kind": "ALERT_KIND_STUDENT"}, {"min_severity": "SEVERITY_MEDIUM"})
             answers = {
                 "standing": [listing.standing(peer, run) for run in listing.RUNS],
+                "listings": [listing.listings(peer, run) for run in listing.RUNS],
                 **summary(cluster, [ask_for_events(peer, each) for each in filters]),
             }
         keep_directory_and_backup(cluster, kept, "listing.backup")

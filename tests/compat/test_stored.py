@@ -53,13 +53,14 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[-9:] == [f"0.{minor}.0" for minor in range(9, 0, -1)]
+    assert RELEASES[-10:] == [f"0.{minor}.0" for minor in range(10, 0, -1)]
     assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[:-1]
     assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[:-2]
     assert releases_with("skips.tar.xz") == RELEASES[:-3]
     assert releases_with("flows.tar.xz") == RELEASES[:-6]
     assert releases_with("fallbacks.tar.xz") == releases_with("alerts.tar.xz") == RELEASES[:-7]
     assert releases_with("waits.tar.xz") == releases_with("listing.tar.xz") == RELEASES[:-8]
+    assert releases_with("mailboxes.tar.xz") == RELEASES[:-9]
 
 
 def test_releases_are_ordered_by_their_numbers_and_not_as_text(tmp_path):

@@ -5,10 +5,17 @@ import pytest
 from gaia_grpc.testing import Cluster
 from tests.compat.calls import Peer
 from tests.compat.open_alerts import RUNS, TEACHER, WRONG, open_alerts, publish
-from tests.compat.releases import Stored, UpgradedCluster, releases_with, wait_for_level_of_today
+from tests.compat.releases import (
+    Stored,
+    UpgradedCluster,
+    in_ci_for_oldest_and_newest,
+    releases_with,
+    wait_for_level_of_today,
+)
 
 pytestmark = pytest.mark.e2e
 
+RELEASES = releases_with("alerts.tar.xz")
 PATTERNS = {
     "repeated_errors", "excessive_errors", "repeated_corrections", "excessive_corrections",
     "prolonged_hesitation", "performance_degradation", "mixed_struggle", "struggle",
@@ -16,7 +23,7 @@ PATTERNS = {
 }  # fmt: skip
 
 
-@pytest.fixture(scope="module", params=releases_with("alerts.tar.xz"))
+@pytest.fixture(scope="module", params=RELEASES)
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "alerts.tar.xz", tmp_path_factory.mktemp("alerts"))
 
@@ -57,6 +64,7 @@ def test_alerts_continue_at_the_level_of_today(stored):
         assert_alerts_continue(stored, cluster)
 
 
+@in_ci_for_oldest_and_newest("stored", RELEASES)
 def test_alerts_continue_after_a_restore(stored):
     with Cluster(1, backup=stored.folder / "alerts.backup", environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

@@ -4,7 +4,7 @@ import pytest
 
 from gaia_grpc.testing import Cluster
 from tests.compat.calls import Peer
-from tests.compat.listing import HIGH, LOW, MEDIUM, RUNS, TEACHER, answer, standing
+from tests.compat.listing import HIGH, LOW, MEDIUM, RUNS, TEACHER, answer, listings, standing
 from tests.compat.releases import Stored, UpgradedCluster, releases_with, wait_for_level_of_today
 
 pytestmark = pytest.mark.e2e
@@ -42,12 +42,24 @@ def assert_subscribers_learn_the_end(peer, run, alert_id):
     assert changes[-2:] == ["ALERT_CHANGE_SEVERITY_LOWERED", "ALERT_CHANGE_RESOLVED"]
 
 
+def assert_third_listing_is_added(peer, run, recorded):
+    """The lesson's record has had one entry for each listing since 0.10.0."""
+    assert listings(peer, run) == recorded
+    assert [severity for _, end_ms, severity in recorded["wavering"] if end_ms] == [MEDIUM, HIGH]
+    answer(peer, run, "wavering", "xxxxx", event_id="after-the-upgrade")
+    *earlier, (start_ms, end_ms, severity) = listings(peer, run)["wavering"]
+    assert (earlier, end_ms, severity) == (recorded["wavering"], 0, HIGH)
+    assert start_ms > earlier[-1][1]
+
+
 def assert_listing_continues(stored, cluster):
     with Peer(cluster.address("n1")) as peer:
         for run, recorded in zip(RUNS, stored.answers["standing"], strict=True):
             fallen = [recorded[name][1] for name in ("recovered", "corrected", "improving")]
             assert fallen == [LOW, LOW, MEDIUM]
             assert standing(peer, run) == recorded
+            if stored.release != "0.9.0":
+                assert_third_listing_is_added(peer, run, stored.answers["listings"][run - 1])
             assert_new_answers_count(peer, run, recorded)
             assert_subscribers_learn_the_end(peer, run, recorded["corrected"][0])
 

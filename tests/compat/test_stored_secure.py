@@ -97,7 +97,7 @@ def test_each_role_reads_what_it_read_and_is_denied_what_it_was_denied(stored, u
         with Peer(upgraded.address("n2"), stored.folder / "files" / f"{name}.json") as peer:
             for method, request, outcome in calls:
                 now = peer.attempt(method, request)
-                if (name, method) == ("caller", "TaskService/ListTasks"):
+                if (stored.release, name, method) == ("0.9.0", "caller", "TaskService/ListTasks"):
                     # 0.9.0 denied a list by key. The task of another principal stays hidden.
                     assert not now["answer"].get("tasks")
                 else:

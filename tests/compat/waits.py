@@ -12,10 +12,11 @@ from pathlib import Path
 
 from gaia_grpc.common.task_parts import WAIT_TYPE
 from gaia_grpc.testing import Cluster
+from tests.compat import released_waits
 from tests.compat.calls import Peer
 from tests.compat.flows import RUNS, list_tasks, tracebacks_without_checkout, working
 from tests.compat.released_flows import Provider
-from tests.compat.released_waits import NIGHT_S, app
+from tests.compat.released_waits import NIGHT_S
 from tests.compat.releases import shifted_clock
 from tests.compat.workload import SETTINGS
 from tests.compat.workload_queue import encoded
@@ -66,8 +67,8 @@ def open_waits(peer):
 
 
 @dataclass
-class CallersFlows:
-    """The flows of both runs, as their callers and their worker use them."""
+class SecureFlows:
+    """The flows of both runs on a secure peer. A subclass names their `app`."""
 
     cluster: Cluster
     files: Path
@@ -80,10 +81,49 @@ class CallersFlows:
 
     def _work_until(self, provider, condition, what):
         async def work():
-            async with working(self.cluster, provider, app, credentials=self.files / "worker.json"):
+            credentials = self.files / "worker.json"
+            async with working(self.cluster, provider, self.app, credentials=credentials):
                 await asyncio.to_thread(self.cluster.wait_until, condition, what, PATIENCE_S)
 
         asyncio.run(work())
+
+    def _add_principal(self, operator, name, **fields):
+        operator.ask("AccessService/PutPrincipal", {"principal_id": name, **fields})
+        token = copy_with_token(self.cluster.credentials, self.files / f"{name}.json")
+        operator.ask("AccessService/IssueCredential", {"principal_id": name, **token})
+
+    def _finish(self, provider, keys):
+        awaited = [ids[key] for ids in self.ids for key in keys]
+
+        def have_finished():
+            request = {"task_id": awaited[-1]}
+            if worker.ask("TaskService/GetTask", request)["task"]["state"] in FINISHED:
+                awaited.pop()
+            return not awaited
+
+        with self._as("worker") as worker:
+            self._work_until(provider, have_finished, f"the flows {keys} finish")
+
+    def _let_night_pass(self, shift_ms):
+        self.cluster.set_environment("n1", shifted_clock(shift_ms + NEXT_DAY_MS))
+        self.cluster.restart("n1", timeout=PATIENCE_S)
+
+    def changed_rights(self, rights):
+        """Lists the calls that end with another status."""
+        found = []
+        for name in dict.fromkeys(each[0] for each in rights):
+            with self._as(name) as peer:
+                for method, request, status in (each[1:] for each in rights if each[0] == name):
+                    now = peer.attempt(method, request).get("status", "OK")
+                    if now != status:
+                        found.append(f"{name}: {method} {request} was {status}, is {now}")
+        return found
+
+
+class CallersFlows(SecureFlows):
+    """The flows of both runs, as their callers and their worker use them."""
+
+    app = released_waits.app
 
     # --- the recording
 
@@ -110,11 +150,6 @@ class CallersFlows:
         operator.ask("TaskService/ResumeTaskType", pause)
         return sorted(provider.calls)
 
-    def _add_principal(self, operator, name, **fields):
-        operator.ask("AccessService/PutPrincipal", {"principal_id": name, **fields})
-        token = copy_with_token(self.cluster.credentials, self.files / f"{name}.json")
-        operator.ask("AccessService/IssueCredential", {"principal_id": name, **token})
-
     def _add_caller(self, operator, name):
         """It gets one more type at first, and loses that again."""
         task_types = sorted(set(FLOWS.values()))
@@ -140,7 +175,7 @@ class CallersFlows:
         for run, ids, others in zip(RUNS, self.ids, reversed(self.ids), strict=True):
             own, foreign = ids["signalled-in-sleep"], others["signalled-in-sleep"]
             calls = [
-                *((*each, "OK") for each in _reading(own, wait_of[own])),
+                *((*each, "OK") for each in reading(own, wait_of[own])),
                 (*enqueuing(run, "sleeping"), "OK"),
                 (*signalling(own), "OK"),
                 (*signalling(own, teacher="lee"), "ALREADY_EXISTS"),
@@ -148,8 +183,8 @@ class CallersFlows:
             ]
             for task_id in (foreign, of_operator):
                 changing = [signalling(task_id), ("TaskService/CancelTask", {"task_id": task_id})]
-                reading = _reading(task_id, wait_of[task_id])
-                calls += [(*each, "NOT_FOUND") for each in (*reading, *changing)]
+                reads = reading(task_id, wait_of[task_id])
+                calls += [(*each, "NOT_FOUND") for each in (*reads, *changing)]
                 dependent = {"task_type": "review", "depends_on": [task_id]}
                 calls.append(("TaskService/EnqueueTask", dependent, "NOT_FOUND"))
             found += [[f"caller-{run}", *call] for call in calls]
@@ -158,17 +193,6 @@ class CallersFlows:
         return found
 
     # --- after the recording
-
-    def changed_rights(self, rights):
-        """Lists the calls that end with another status."""
-        found = []
-        for name in dict.fromkeys(each[0] for each in rights):
-            with self._as(name) as peer:
-                for method, request, status in (each[1:] for each in rights if each[0] == name):
-                    now = peer.attempt(method, request).get("status", "OK")
-                    if now != status:
-                        found.append(f"{name}: {method} {request} was {status}, is {now}")
-        return found
 
     def finish(self, shift_ms):
         """Sends the missing signals, and lets a night pass; returns what the callers observe.
@@ -183,23 +207,10 @@ class CallersFlows:
         self._finish(provider, END_AT_ONCE)
         # A later level may wake the race before its other wait has ended.
         evening = self._outcomes(each for each in FLOWS if each != "racing")
-        self.cluster.set_environment("n1", shifted_clock(shift_ms + NEXT_DAY_MS))
-        self.cluster.restart("n1", timeout=PATIENCE_S)
+        self._let_night_pass(shift_ms)
         self._finish(provider, END_NEXT_DAY)
         morning = self._outcomes(FLOWS)
         return {"evening": evening, "morning": morning, "paid_calls": sorted(provider.calls)}
-
-    def _finish(self, provider, keys):
-        awaited = [ids[key] for ids in self.ids for key in keys]
-
-        def have_finished():
-            request = {"task_id": awaited[-1]}
-            if worker.ask("TaskService/GetTask", request)["task"]["state"] in FINISHED:
-                awaited.pop()
-            return not awaited
-
-        with self._as("worker") as worker:
-            self._work_until(provider, have_finished, f"the flows {keys} finish")
 
     def _outcomes(self, keys):
         """Each caller finds its flows again by their keys."""
@@ -218,7 +229,7 @@ class CallersFlows:
         return found
 
 
-def _reading(task_id, wait_id):
+def reading(task_id, wait_id):
     task = {"task_id": task_id}
     return [
         ("TaskService/GetTask", task),

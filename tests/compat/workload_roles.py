@@ -37,6 +37,7 @@ ROLES: dict[str, dict[str, Any]] = {
     "own-worker": {"role": "ROLE_WORKER"},
     "other-worker": {"role": "ROLE_WORKER"},
     "caller": {"role": "ROLE_CALLER", "task_types": ["for-caller"]},
+    "follower": {"role": "ROLE_CALLER", "follow_types": ["for-follower"]},
     "reader": {"role": "ROLE_READER"},
 }
 LMS_SITE = "https://127.0.0.1:9443"
@@ -243,6 +244,10 @@ class Roles:
         yield "TaskService/CancelChildTasks", {"idempotency_keys": ["month//sleep"], **released}
         signal = {"task_id": released["task_id"], "signal": "verdict", "value": "dHJ1ZQ=="}
         yield "TaskService/SendSignal", signal
+        yield (
+            "TaskService/SendSignal",
+            signal | {"signal": "", "mailbox": "inbox", "message_id": "1"},
+        )
         yield "TaskService/EnqueueTask", {"task_type": kind}
         yield "TaskService/ReleaseTask", released
         yield "TaskService/CancelTask", {"task_id": released["task_id"]}

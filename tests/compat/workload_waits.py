@@ -1,7 +1,7 @@
-"""The queue's features that came with 0.9.0, as any client uses them.
+"""The queue's features that came with 0.9.0 and 0.10.0, as any client uses them.
 
-These are sleeps, signals and their refusals, children that a flow gives up, cleaned error texts,
-and a heartbeat that extends a claim.
+These are sleeps, signals, mailboxes and their refusals, children that a flow gives up, cleaned
+error texts, and a heartbeat that extends a claim.
 """
 
 from tests.compat.workload import SETTINGS, Workload
@@ -46,6 +46,7 @@ class Waits:
 
     def run(self):
         self._refuse_signals()
+        self._leave_messages_unread()
         self._requeue_sleeper()
         self._wake_after_a_failure()
         self._wake_with_age()
@@ -73,6 +74,24 @@ class Waits:
         self._ask("CompleteTask", **claim)
         self._peer.expect_refusal("TASK_FINISHED", *sending("late"))
 
+    def _leave_messages_unread(self):
+        """Sends after a timeout, twice with one id, and after the end."""
+        claim = self._start("unread")
+
+        def sending(message_id):
+            message = {"mailbox": "inbox", "message_id": message_id, "value": encoded(b"1")}
+            return "TaskService/SendSignal", {"task_id": claim["task_id"], **message}
+
+        self._ask("AddWait", mailbox="inbox", duration="0.001s", **claim)
+        self._workload.wait(lambda: not self._task(claim)["open_child_count"], "a wait times out")
+        self._ask("AddWait", mailbox="inbox", wait_index=1, duration=MONTH, **claim)
+        existing = [self._peer.ask(*sending(each))["existing"] for each in "abac"]
+        expect(existing, [False, False, True, False])
+        self._ask("AddWait", mailbox="inbox", read_count=1, duration=MONTH, **claim)
+        expect(self._task(claim)["unread_messages"], 2)
+        self._ask("CompleteTask", **claim)
+        self._peer.expect_refusal("TASK_FINISHED", *sending("late"))
+
     def _requeue_sleeper(self):
         """Leaves a task whose sleep was cancelled with it, and continues."""
         claim = self._start("asleep")
@@ -82,22 +101,24 @@ class Waits:
         self._sleep(self._claim("asleep"), MONTH)
 
     def _wake_after_a_failure(self):
-        """Its failures before and after the sleep count together."""
+        """After the sleep, it has its one retry again."""
         error = "\x1b[31mthe model\x00 is busy\x1b[0m"
         failure = {"error": error, "retry_delay": "0s"}
         self._ask("FailTask", **failure, **self._start("flaky", max_retries=1))
         self._sleep(claim := self._claim("flaky"), "0.050s")
         self._wait_until_woken(claim)
+        self._ask("FailTask", **failure, **self._claim("flaky"))
         failed = self._ask("FailTask", **failure, **self._claim("flaky"))["task"]
         expect(failed["state"], "TASK_STATE_FAILED")
 
     def _wake_with_age(self):
-        """The time of its sleep counts towards its priority."""
+        """The time of its sleep does not count towards its priority."""
         self._peer.set({"task.ageing_interval": "1s"})
         self._sleep(claim := self._start("aged"), "4s")
         self._wait_until_woken(claim)
         self._workload.enqueue(self._name("aged"), priority=1)
-        expect(self._claim("aged")["task_id"], claim["task_id"])
+        claimed = [self._claim("aged")["task_id"] for _ in range(2)]
+        expect(claimed[1], claim["task_id"])
         self._peer.set(SETTINGS)
 
     def _extend_by_heartbeat(self):

@@ -1,0 +1,72 @@
+"""Flows of a release read each message once, and their races keep their winners."""
+
+import json
+
+import pytest
+
+from tests.compat.calls import Peer
+from tests.compat.mailboxes import RUNS, FollowedFlows
+from tests.compat.releases import (
+    RestoredCluster,
+    SecureCluster,
+    Stored,
+    releases_with,
+    wait_for_level_of_today,
+)
+from tests.compat.waits import open_waits
+
+pytestmark = pytest.mark.e2e
+
+BRANCHES = {
+    "open-race": "sleep",
+    "race-woken": "message",
+    "won-by-signal": "signal",
+    "won-by-message": "message",
+    "won-by-sleep": "sleep",
+    "open-map": "map",
+}
+
+
+@pytest.fixture(scope="module", params=releases_with("mailboxes.tar.xz"))
+def stored(request, tmp_path_factory):
+    return Stored.unpack(request.param, "mailboxes.tar.xz", tmp_path_factory.mktemp("mailboxes"))
+
+
+def assert_flows_and_rights_continue(stored, cluster):
+    recorded = stored.answers
+    flows = FollowedFlows(cluster, stored.folder / "files", recorded["ids"])
+    assert flows.changed_rights(recorded["rights"]) == []
+    assert flows.observe() == recorded["observed"]
+    with Peer(cluster.address("n1"), cluster.credentials) as peer:
+        assert open_waits(peer) == recorded["open_waits"]
+
+    finished = flows.finish(stored.shift_ms, recorded["observed"])
+    assert set(finished["paid_calls"]) & set(recorded["paid_calls"]) == set()
+    assert finished == recorded["finished"]
+    results = {name: json.loads(each["result"]) for name, each in finished["morning"].items()}
+    for run in RUNS:
+        assert recorded["observed"][f"chat-woken-{run}"]["unread_messages"] == 2
+        assert results[f"unread-{run}"][:5] == ["ice", "proceed", "wood", "iron", "stone"]
+        chat = finished["morning"][f"chatting-{run}"]
+        assert (chat["output"], chat["restarted"]) == ("About iron. Next? ", False)
+        assert {key: results[f"{key}-{run}"][0].split()[0] for key in BRANCHES} == BRANCHES
+
+
+def test_tasks_are_unchanged_and_flows_continue_at_the_level_of_the_release(stored):
+    with SecureCluster(stored, environment=stored.held) as cluster:
+        stored.assert_same_state(cluster)
+        assert stored.changes(cluster, "n1") == []
+        assert_flows_and_rights_continue(stored, cluster)
+
+
+def test_nothing_is_lost_and_flows_continue_at_the_level_of_today(stored):
+    with SecureCluster(stored, environment=stored.clock) as cluster:
+        wait_for_level_of_today(cluster)
+        assert stored.losses(cluster, "n1") == []
+        assert_flows_and_rights_continue(stored, cluster)
+
+
+def test_flows_continue_after_a_restore(stored):
+    with RestoredCluster(stored, environment=stored.clock) as cluster:
+        wait_for_level_of_today(cluster)
+        assert_flows_and_rights_continue(stored, cluster)
