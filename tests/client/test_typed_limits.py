@@ -77,7 +77,7 @@ async def query(awaitable):
 
 @pytest.mark.parametrize(
     "io",
-    [asyncio.Future, lambda: asyncio.sleep(600), lambda: anyio.Event().wait()],
+    [asyncio.Future, lambda: asyncio.sleep(timer_shapes.LIMIT_S), lambda: anyio.Event().wait()],
     ids=["future", "sleep", "anyio"],
 )
 @pytest.mark.parametrize("place", ["branch", "main", "group"])
