@@ -18,6 +18,7 @@ from gaia_grpc.services.port.validation import (
     POSITIVE,
     SHOWN_NAME,
     Items,
+    Part,
     Rules,
     duration,
     enum,
@@ -25,6 +26,7 @@ from gaia_grpc.services.port.validation import (
     prose,
     required_id,
     size,
+    whole,
 )
 from gaia_grpc.services.task_specs import (
     MAX_TASK_DELAY_MS,
@@ -50,6 +52,8 @@ FAILURE: Rules = {
     "usage": USAGE,
 }
 FILTER: Rules = {"state": enum(task_pb2.TaskState.values()), "task_type": _listed_type}
+TIMESTAMP = Part({"seconds": whole(0, 253_402_300_799), "nanos": whole(0, 999_999_999)})
+"""Protobuf can't convert a time after the year 9999."""
 
 
 def result_rules(limits: LimitsConfig) -> Rules:

@@ -1,5 +1,7 @@
 """Short logs in which every kind of command succeeds."""
 
+from zlib import crc32
+
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.sim.system.checks.rare_logs import RARE_LOGS
 from tests.state.access.school import School, digest
@@ -57,6 +59,16 @@ def signals():
     return log
 
 
+def repeated_output():
+    log = FlowLog()
+    log.do(write_output=log.held(flow := log.begin(), data=b"one,two"))
+    log.do(add_wait=log.held(flow, sleep="pause", duration_ms=1))
+    log.suspend(flow)
+    log.advance(1)
+    log.do(write_output=log.held(log.take("flow"), offset=3, skipped_crc32=crc32(b"one")))
+    return log
+
+
 def teachers():
     log, room = School().secure(), {"classroom_id": "5b"}
     log.do(put_classroom=room | {"teacher_ids": ["kim"], "student_ids": ["ana"]})
@@ -95,4 +107,7 @@ def led_set():
     return log
 
 
-EXAMPLES = (peers, waiting_claims, locks, signals, teachers, requests_for_help, led_set, *RARE_LOGS)
+EXAMPLES = (
+    *(peers, waiting_claims, locks, signals, repeated_output, teachers, requests_for_help, led_set),
+    *RARE_LOGS,
+)
