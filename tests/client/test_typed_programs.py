@@ -49,8 +49,9 @@ class SlowClaim(LocalClaim):
 
 
 class Flow:
-    def __init__(self, seed, leaves=LEAVES):
-        self._leaves = leaves
+    def __init__(self, seed, leaves=LEAVES, is_irregular=False):
+        """With `is_irregular`, branches begin at different times, and the flow wakes late."""
+        self._leaves, self._is_irregular = leaves, is_irregular
         self._seed, self._draw = seed, random.Random(seed)
         self._store = {"checkpoint": b"", "signals": {}, "messages": {}}
         self.failed_attempts, self._is_failing = 0, False
@@ -60,8 +61,11 @@ class Flow:
         self.orders = []
         """What the function had seen when it began each step that then finished."""
 
+    def program(self):
+        return Program(self._seed, leaves=self._leaves, is_staggered=self._is_irregular)
+
     async def _function(self, _: None) -> list:
-        program = self.last_run = Program(self._seed, leaves=self._leaves)
+        program = self.last_run = self.program()
 
         async def observed_step(name, function, *arguments):
             seen = list(program.seen)
@@ -115,7 +119,7 @@ class Flow:
             self.repeated.append(key)
 
     async def _plan_messages(self):
-        plain = Program(self._seed, leaves=self._leaves)
+        plain = self.program()
 
         async def next_message(name, index):
             message = plain.sent_messages(name)[index]
@@ -140,6 +144,8 @@ class Flow:
                 await self._interrupt(claim, run)
             elif not run.cancelled() and isinstance(run.exception(), _Suspend):
                 advance_clock(self._store)
+                if self._is_irregular:
+                    self._store["now_ms"] += self._draw.choice([0, 7_000, 130_000])
             try:
                 with suppress(Release, asyncio.CancelledError):
                     return json.loads(await run)
@@ -185,6 +191,18 @@ async def test_waits_and_retries_repeat_no_step_that_the_function_has_seen(
         assert flow.repeated == [], seed
         failed_attempts += flow.failed_attempts
     assert failed_attempts
+
+
+@pytest.mark.parametrize("interruptions", [0, 5])
+@pytest.mark.parametrize("first_seed", few(range(0, 1_000, 10), 1))
+@in_virtual_time
+async def test_branches_may_begin_at_different_times_and_the_flow_may_wake_late(
+    first_seed, interruptions
+):
+    for seed in range(first_seed, first_seed + 10):
+        flow = Flow(seed, (*ALL_LEAVES, "deadline"), is_irregular=True)
+        assert await flow.finish(interruptions) == await flow.program().run(), seed
+        assert flow.repeated == [], seed
 
 
 @pytest.mark.parametrize("interruptions", [0, 5])

@@ -25,8 +25,10 @@ class ProviderError(Exception):
 class Program:
     """One run as plain Python. A flow overrides `step` and the waits."""
 
-    def __init__(self, seed, depth=3, leaves=LEAVES):
+    def __init__(self, seed, depth=3, leaves=LEAVES, is_staggered=False):
+        """With `is_staggered`, concurrent branches begin at different times."""
         self._seed, self._depth, self._leaves = seed, depth, leaves
+        self._is_staggered = is_staggered
         self.seen = []
         """The parts outside steps that have ended, in order."""
 
@@ -87,6 +89,22 @@ class Program:
         if not is_nested:
             self.seen.append(path)
         return result
+
+    async def _branch(self, path, function, *arguments):
+        """A sleep of asyncio would not do: beside an open wait, the flow leaves its worker."""
+        starts = ["at once", "step", "step"]
+        if "sleep" in self._leaves and "/" not in path:
+            starts.append("sleep")
+        start = self._draw("start", path).choice(starts) if self._is_staggered else "at once"
+        if start != "at once":
+            await (self._call if start == "step" else self._sleep)(f"{path}-start")
+        return await function(*arguments)
+
+    def _branches(self, path):
+        return [self._branch(each, self._part, each) for each in self._paths(path)]
+
+    def _long_branch(self, path):
+        return self._branch(f"{path}-long", self.sleep_long, f"{path}-long")
 
     async def _provider(self, key, behavior) -> str:
         self.on_call(key)
@@ -154,14 +172,16 @@ class Program:
         return await self._first_of(self._call(f"{path}-slow", "hangs"), self._call(path))
 
     async def _deadline(self, path):
-        return await self._first_of(self._call(f"{path}-slow", "hangs"), self._sleep(path))
+        return await self._first_of(
+            self._call(f"{path}-slow", "hangs"), self._branch(f"{path}-limit", self._sleep, path)
+        )
 
     async def _race_of_waits(self, path):
         async def winner():
             kinds = self._draw("waits", path).choices(["sleep", "signal", "map", "mailbox"], k=2)
             return [await getattr(self, f"_{at}")(f"{path}-{n}") for n, at in enumerate(kinds)]
 
-        return await self._first_of(self.sleep_long(f"{path}-long"), winner())
+        return await self._first_of(self._long_branch(path), self._branch(f"{path}-winner", winner))
 
     async def _reminders(self, path):
         """The end of a loop in the background ends the wait of the main branch."""
@@ -174,8 +194,8 @@ class Program:
             is_done.set()
 
         async with asyncio.TaskGroup() as group:
-            group.create_task(remind())
-            await self._first_of(self.sleep_long(f"{path}-long"), is_done.wait())
+            group.create_task(self._branch(f"{path}-remind", remind))
+            await self._first_of(self._long_branch(path), is_done.wait())
         return results
 
     async def _mailbox(self, path):
@@ -219,11 +239,11 @@ class Program:
         return [await self._part(each) for each in self._paths(path)]
 
     async def _gathered(self, path):
-        return await asyncio.gather(*map(self._part, self._paths(path)))
+        return await asyncio.gather(*self._branches(path))
 
     async def _as_completed(self, path):
         async with asyncio.TaskGroup() as group:
-            tasks = [group.create_task(self._part(each)) for each in self._paths(path)]
+            tasks = list(map(group.create_task, self._branches(path)))
             return sorted([await each for each in asyncio.as_completed(tasks)], key=repr)
 
     async def _nested(self, path):

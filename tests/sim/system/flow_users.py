@@ -8,6 +8,7 @@ from itertools import count
 
 from gaia_grpc.app import App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import JSON, Fail, Retry, Worker, current_job
+from gaia_grpc.client._tasks._output_writer import MIN_SKIPPED_BYTES
 from gaia_grpc.common.task_parts import read_entries
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
 from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
@@ -32,6 +33,8 @@ PARTS_WITHOUT_WAITS = [
 ]
 """For a cluster below the feature level of waits."""
 MONTH_S = 30 * 86_400
+LATE_S = 3
+"""Longer than the sleeps of a program, so that several may end before their flow runs."""
 
 
 class Flows:
@@ -49,6 +52,9 @@ class Flows:
         self._stored = set()
         """The (task, step) pairs that any peer has applied."""
         after(TaskStore, "extend", self._note_stored)
+        self._reports = {}
+        """What each claim of a school's flow has written."""
+        after(TaskStore, "complete", self._check_report)
         self._events, self._deployments = set(), 0
         self._seed = self._draw.random()
         self._caller = world.add_user("flow-app", self._call())
@@ -104,17 +110,24 @@ class Flows:
         """Returns the plain result."""
         result, signals, messages = await plain
         for name, value in signals.items():
+            await self._be_late(("signal", task.task_id, name))
             self._world.announce()
             # After a lost response, the finished flow or its signal may have been evicted.
             with suppress(FailedPreconditionError, NotFoundError):
                 await retried(partial(client.tasks.send_signal, task, name, value, codec=JSON))
         for name, message_id, value in messages:
+            await self._be_late(("message", task.task_id, name, message_id))
             send = partial(client.tasks.send_message, task, name, value, codec=JSON)
             for _ in range(self._draw.choice((1, 2))):
                 self._world.announce()
                 with suppress(FailedPreconditionError, NotFoundError):
                     await retried(partial(send, message_id=message_id))
         return result
+
+    async def _be_late(self, event):
+        if self._draw.random() < 0.3:
+            await asyncio.sleep(self._draw.uniform(0, LATE_S))
+            self._note_progress(event)
 
     async def _review_essays(self):
         """A verdict comes before, during or after its wait. Sender and flow must agree on it."""
@@ -195,11 +208,24 @@ class Flows:
 
     async def _grade_school(self, essays: list[str]) -> list[str]:
         self._note_run()
+        await self._be_late(("run", current_job().task_id, current_job().task.child_count))
+        self._write_report(essays[0])
         plan = await self._run_program(essays[0])
         first, [last] = await asyncio.gather(
             self._grade_class(essays[:2]), self._class.map("classes", [essays[2:]], **OPTIONS)
         )
         return [*first, *last, repr(plan)]
+
+    def _write_report(self, name):
+        """Most runs write the same bytes, which a checksum confirms."""
+        job, filler = current_job(), self._draw.choice("....,")
+        report = self._reports[job.task_id, job.claim_token] = name.ljust(MIN_SKIPPED_BYTES, filler)
+        job.write(report)
+
+    def _check_report(self, _peer, _store, task, *_):
+        if report := self._reports.get((task.task_id, task.claim_token)):
+            is_right = task.output == report.encode()
+            self._world.expect(is_right, f"{task.task_id} has not the output of its last run")
 
     async def _grade_class(self, essays: list[str]) -> list[str]:
         self._note_run()
@@ -220,7 +246,7 @@ class Flows:
         return text.upper()
 
     def _program(self, name):
-        return Program((self._seed, name), depth=2, leaves=self._parts[name])
+        return Program((self._seed, name), depth=2, leaves=self._parts[name], is_staggered=True)
 
     async def _run_program(self, name):
         program, has_failed, is_failing = self._program(name), asyncio.Event(), False
