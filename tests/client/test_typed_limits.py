@@ -77,7 +77,7 @@ async def query(awaitable):
 
 @pytest.mark.parametrize(
     "io",
-    [asyncio.Future, lambda: asyncio.sleep(timer_shapes.LIMIT_S), lambda: anyio.Event().wait()],
+    [asyncio.Future, timer_shapes.long_sleep, lambda: anyio.Event().wait()],
     ids=["future", "sleep", "anyio"],
 )
 @pytest.mark.parametrize("place", ["branch", "main", "group"])
@@ -87,7 +87,7 @@ async def test_io_outside_steps_beside_a_wait_is_reported(io, place, caplog):
             return
         runs.append(1)
         if place == "branch":
-            await asyncio.gather(verdict.wait(timeout=DAY), query(io()))
+            await asyncio.gather(verdict.wait(timeout=DAY), sleep("pause", DAY), query(io()))
         elif place == "group":
             await timer_shapes.in_group(verdict.wait(timeout=DAY), query(io()))
         else:

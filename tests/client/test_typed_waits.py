@@ -11,6 +11,7 @@ from pydantic import Field
 from gaia_grpc.app import After, App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Fail, Retry
 from gaia_grpc.client._typed import _local, _open_waits, _order
+from gaia_grpc.client._typed._journal import Entry, Kind, _losers
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from tests.client import timer_shapes
 from tests.support.virtual_time import in_virtual_time
@@ -256,9 +257,10 @@ async def test_a_branch_may_race_beside_a_longer_sleep():
 
 @pytest.mark.parametrize("shape", timer_shapes.LIMITED)
 @in_virtual_time
-async def test_a_timer_of_asyncio_around_a_wait_is_refused(shape):
+async def test_a_timer_of_asyncio_around_a_wait_is_refused(shape, caplog):
     with pytest.raises(Fail, match="asyncio's timers stop while a flow waits"):
         await attempt(lambda: timer_shapes.LIMITED[shape](sleep("pause", DAY)))
+    assert caplog.messages == []
 
 
 @in_virtual_time
@@ -340,3 +342,53 @@ async def test_a_run_records_each_ended_wait_once_and_its_waits_share_their_paus
         assert await attempt(body) == list(range(1, count + 1))
     assert new.call_count == sum(range(count + 1))
     assert pauses.call_count < count * count * _order.ITERATIONS_BETWEEN_TURNS
+
+
+@in_virtual_time
+async def test_a_retry_repeats_a_step_that_timed_out_after_a_wait():
+    store, calls = {}, []
+
+    async def publish() -> str:
+        calls.append("publish")
+        if len(calls) == 1:
+            await timer_shapes.forever()
+        return "published"
+
+    async def body():
+        listener = asyncio.create_task(sleep("later", 9 * DAY))
+        await sleep("first", DAY)
+        try:
+            async with asyncio.timeout(1):
+                return await step("publish", publish)
+        except TimeoutError:
+            await step("tell-teacher", int)
+            raise
+        finally:
+            listener.cancel()
+
+    with pytest.raises(TimeoutError):
+        await attempt(body, store)
+    assert await attempt(body, store) == "published"
+
+
+WAIT = {"kind": Kind.MAP, "beside": 1}
+CANCELLED = {"kind": Kind.CANCELLED, "beside": 0}
+STEP = {"kind": Kind.VALUE, "beside": 1}
+
+
+@pytest.mark.parametrize(
+    ("entries", "losers"),
+    [
+        ([WAIT, CANCELLED, STEP], {"1"}),
+        ([WAIT, CANCELLED, CANCELLED, STEP], {"1"}),
+        ([WAIT | {"beside": 2}, CANCELLED, CANCELLED, STEP], {"1", "2"}),
+        ([WAIT | {"beside": None}, CANCELLED, STEP], set()),
+        ([WAIT, CANCELLED | {"beside": None}, STEP], set()),
+        ([WAIT, STEP, CANCELLED, STEP], set()),
+        ([WAIT, CANCELLED, STEP | {"parent": "outer"}], set()),
+        ([WAIT, CANCELLED, STEP, WAIT, CANCELLED], {"1"}),
+    ],
+)
+def test_only_a_rival_of_a_wait_before_a_finished_step_has_lost_its_race(entries, losers):
+    found = _losers([Entry(name=str(index), **each) for index, each in enumerate(entries)])
+    assert {each.name for each in found} == losers

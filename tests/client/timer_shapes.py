@@ -57,6 +57,10 @@ async def forever():
     await asyncio.Event().wait()
 
 
+def long_sleep():
+    return asyncio.sleep(LIMIT_S)
+
+
 def in_race(*waits):
     return in_wait(*waits, return_when=asyncio.FIRST_COMPLETED)
 

@@ -3,6 +3,7 @@
 import asyncio
 
 import pytest
+from gaia.task.v1.task_pb2 import TASK_EVENT_KIND_CANCELLED
 
 from gaia_grpc.app import Signal, sleep, step
 from gaia_grpc.client import Fail, current_job
@@ -46,6 +47,7 @@ async def test_a_flow_that_asks_a_teacher_in_its_last_attempt_keeps_her_mark(rig
         await step("ask-teacher", int)
         mark = await (verdict.wait if channel == "signal" else inbox.next)(timeout=DAY_S)
         await step("publish", failing(publish_attempts, 2))
+        await stop.wait(timeout=DAY_S)
         return mark
 
     task = await rig.start(grade, None, max_retries=3)
@@ -56,6 +58,8 @@ async def test_a_flow_that_asks_a_teacher_in_its_last_attempt_keeps_her_mark(rig
         if channel == "signal":
             await blocked(rig, task.task_id)
             await handle.send(verdict, "good")
+        await blocked(rig, task.task_id)
+        await handle.send(stop, None)
         assert await handle.result(timeout=TIMEOUT_S) == "good"
     assert (model_attempts, publish_attempts) == ([1, 2, 3, 4], [4, 4, 4])
 
@@ -86,6 +90,25 @@ async def test_a_requeue_restarts_the_attempts_that_followed_a_wait(rig):
     assert attempts == [1, 2, 3, 4, 1, 2]
 
 
+async def test_a_requeue_restarts_the_attempts_of_a_flow_that_has_waited_only_for_a_map(rig):
+    first_attempts, attempts = [], []
+
+    @rig.app.task("child")
+    async def child(_: None) -> None:
+        pass
+
+    @rig.app.flow("flow")
+    async def flow(_: None) -> None:
+        await step("first", failing(first_attempts, 1))
+        await child.map("map", [None])
+        await step("last", failing(attempts, 1))
+
+    async with rig.worker():
+        await rig.tasks.requeue(task := await rig.run(flow, None, max_retries=1))
+        await rig.wait(task)
+    assert attempts == [2, 1]
+
+
 async def test_a_flow_without_steps_keeps_its_own_checkpoint_through_a_retry_and_a_wait(rig):
     @rig.app.flow("export")
     async def export(_: None) -> str:
@@ -104,7 +127,9 @@ async def test_a_flow_without_steps_keeps_its_own_checkpoint_through_a_retry_and
 
 @pytest.mark.parametrize("has_backlog", [False, True])
 @pytest.mark.parametrize("has_step", [False, True])
-async def test_a_loop_races_each_message_against_one_stop_signal(rig, has_backlog, has_step):
+async def test_a_loop_races_each_message_against_one_stop_signal(
+    rig, has_backlog, has_step, caplog
+):
     @rig.app.flow("collect")
     async def collect(_: None) -> list[str]:
         answers = []
@@ -139,6 +164,7 @@ async def test_a_loop_races_each_message_against_one_stop_signal(rig, has_backlo
         await blocked(rig, task.task_id)
         await (handle := collect.handle(task.task_id)).send(verdict, None)
         assert await handle.result(timeout=TIMEOUT_S) == ["a", "b", "c"]
+    assert caplog.messages == [f"flow {task.task_id} ends without having read 1 of its messages"]
 
 
 @pytest.mark.parametrize("has_own_names", [False, True])
@@ -194,29 +220,23 @@ async def test_a_retry_restarts_the_loser_of_a_race_only_if_no_step_has_followed
     assert rig.calls == ({"book": 1, "undo": 1} if is_undone else {"book": 2})
 
 
-async def test_a_retry_repeats_a_step_that_timed_out_after_a_wait(rig):
-    async def publish(limit):
-        rig.calls["publish"] += 1
-        if rig.calls["publish"] == 1:
-            limit.reschedule(0)
-            await asyncio.Event().wait()
+async def test_a_retry_starts_no_child_of_a_map_that_has_lost_and_was_undone(rig):
+    book = rig.app.remote("book", None, None)
 
-    @rig.app.flow("review")
-    async def review(_: None) -> None:
-        listener = asyncio.create_task(stop.wait(timeout=DAY_S))
-        await verdict.wait(timeout=DAY_S)
-        try:
-            async with asyncio.timeout(None) as limit:
-                await step("publish", publish, limit)
-        except TimeoutError:
-            await step("tell-teacher", int)
-            raise
-        listener.cancel()
+    @rig.app.flow("trip")
+    async def trip(_: None) -> None:
+        await race(work=book.map("room", [None]), limit=stop.wait(timeout=DAY_S))
+        await step("undo", int)
+        raise TimeoutError("the booking took too long")
 
     async with rig.worker():
-        await (handle := await review.enqueue(None)).send(verdict, "good")
-        await handle.result(timeout=TIMEOUT_S)
-    assert rig.calls["publish"] == 2
+        await blocked(rig, (handle := await trip.enqueue(None)).task_id)
+        await handle.send(stop, None)
+        with pytest.raises(TaskFailedError, match="too long"):
+            await handle.result(timeout=TIMEOUT_S)
+    [child] = [each async for each in rig.tasks.list(parent=handle.task_id, task_type="book")]
+    history = (await rig.tasks.get(child.task_id)).task.history
+    assert [each.kind for each in history].count(TASK_EVENT_KIND_CANCELLED) == 1
 
 
 @pytest.mark.parametrize("limit", [10, 11, 12])

@@ -45,9 +45,8 @@ def function_in_io(futures: Collection[object], waits: Set[object], function: ob
     own_packages = _package_of(function), "gaia_grpc"
     if any(_package_of(_coroutine_of(each)) not in own_packages for each in waits - {*futures}):
         return None  # a library runs that wait, as for an agent's tool, and may be awaiting it
-    for index, future in enumerate(futures):
-        coroutine = _coroutine_of(future) if index else function  # the main task comes first
-        stack = [] if future in waits else list(_stack(coroutine))
+    for future in futures:
+        stack = [] if future in waits else list(_stack(_coroutine_of(future)))
         if stack and _awaits_io(getattr(future, "_fut_waiter", None), stack):
             own = [each for each in stack if _package_of(each) == own_packages[0]]
             return (own[-1] if own else stack[0]).__qualname__

@@ -168,6 +168,16 @@ def test_a_filter_requeues_the_child_of_a_map_that_is_open_beside_a_newer_sleep(
     assert (sums(steps)[0], skipped(steps)) == (is_requeued, not is_requeued)
 
 
+def test_a_cancelled_sleep_is_no_child_of_an_open_map_with_its_name(log):
+    log.do(add_wait=log.held(flow := log.begin(), sleep="essays", duration_ms=60_000))
+    [wait] = log.children(flow.task_id).tasks
+    log.do(cancel_task={"task_id": wait.task_id})
+    for name in ("essays", "mails"):
+        log.spawn(flow, 1, idempotency_key=f"{name}/0/x")
+    log.suspend(flow)
+    assert log.task(wait.task_id).outcome_used
+
+
 def test_a_used_failure_stays_used_when_a_later_child_without_a_map_is_open(log):
     log.spawn(flow := log.begin(), 1)
     log.fail(child := log.take("part"), permanent=True)

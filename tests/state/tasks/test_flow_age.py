@@ -92,19 +92,39 @@ def test_the_flows_above_gain_no_priority_while_all_their_children_sleep(log):
     log.check_snapshots()
 
 
-def test_a_flow_that_was_woken_at_the_level_before_does_not_age_from_the_start_of_time():
-    log = WaitLog(level=LONG_FLOWS_LEVEL - 1)
+def test_a_flow_above_that_is_already_in_the_queue_keeps_its_age(log):
     start_map(log, outer := old_flow(log), "inner")
-    log.add_wait(outer, DAY_MS)
-    log.suspend(outer)
+    log.do(release_task=log.held(outer))
     log.add_wait(inner := log.take("inner"))
     log.suspend(inner)
-    log.advance(HOUR_MS)  # this resets the age of both
-    log.do(raise_feature_level={"level": LONG_FLOWS_LEVEL})
-    log.add_wait(inner := log.take("inner"), signal="again")
-    log.suspend(inner)
     log.advance(HOUR_MS)
-    log.complete(log.take("inner"))
+    assert age_of(log, outer) == 65
+
+
+def test_at_the_level_before_a_flow_stays_younger_than_its_children():
+    log = WaitLog(level=LONG_FLOWS_LEVEL - 1)
+    log.add_wait(flow := old_flow(log))
+    start_map(log, flow, "short")
+    start_map(log, flow, "long")
+    log.suspend(flow := sleep(log, flow, "pause"))
+    log.complete(log.take("short"))
+    assert (log.state(flow.task_id), age_of(log, flow)) == ("PENDING", 0)
+
+
+@pytest.mark.parametrize("end", ["map", "signal"])
+def test_a_flow_that_lost_its_age_at_the_level_before_has_none_when_it_resumes(end):
+    log = WaitLog(level=LONG_FLOWS_LEVEL - 1)
+    start_map(log, outer := old_flow(log), "flow")
+    log.add_wait(outer, DAY_MS)
+    log.suspend(outer)
+    inner = sleep(log, log.take("flow"), "first")
+    log.do(raise_feature_level={"level": LONG_FLOWS_LEVEL})
+    inner = sleep(log, inner, "second", HOUR_MS)
+    log.advance(2 * INTERVAL_MS)
+    if end == "map":
+        log.complete(inner)
+    else:
+        log.send(outer.task_id)
     assert (log.state(outer.task_id), age_of(log, outer)) == ("PENDING", 0)
 
 
@@ -115,11 +135,4 @@ def test_a_snapshot_that_has_begun_does_not_see_the_new_age_of_a_flow_above(log)
     log.suspend(inner)
     expected, encoder = whole(log.machine), log.machine.begin_snapshot()
     log.advance(HOUR_MS)
-    assert rest_of(encoder) == expected
-
-
-def test_a_snapshot_that_has_begun_does_not_see_the_age_of_a_stopped_flow(log):
-    flow = stopped_map(log, has_child_slept=True)
-    expected, encoder = whole(log.machine), log.machine.begin_snapshot()
-    log.send(flow.task_id)
     assert rest_of(encoder) == expected
