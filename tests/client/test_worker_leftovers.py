@@ -6,13 +6,11 @@ import gc
 import threading
 import weakref
 from contextlib import suppress
-from types import SimpleNamespace
 
 import pytest
 
 from gaia_grpc.app import App, step
 from gaia_grpc.client import Release, Worker, current_job
-from gaia_grpc.client._handlers._connection_pool import ConnectionPool, IdleConnection
 from gaia_grpc.client._handlers._executor import DefaultExecutor
 from gaia_grpc.client._handlers._threads import ThreadPool
 from tests.client.worker_queue import Queue
@@ -165,15 +163,19 @@ async def test_only_the_threads_of_the_failed_attempt_are_replaced():
         pool.give_back(thread)
 
 
-async def test_a_closed_pool_closes_its_connections_also_those_that_come_back_later():
+async def test_a_closed_pool_closes_its_connections_also_those_that_come_back_later(monkeypatch):
     pool, closed = ThreadPool(1, print), []
-    connections = pool.connections["default"] = ConnectionPool(4)
-    connection = SimpleNamespace(close=lambda: closed.append(True))
-    thread = pool.take("abandoned")
-    for count, end in enumerate((pool.close, lambda: pool.give_back(thread)), 1):
-        connections.give_back(IdleConnection(connection, thread, None, is_expected_back=False))
-        end()
-        assert len(closed) == count
+    monkeypatch.setattr(
+        "gaia_grpc.client._handlers._threads.close_connections",
+        lambda: closed.append(threading.current_thread()),
+    )
+    idle, abandoned = pool.take("idle"), pool.take("abandoned")
+    pool.give_back(idle)
+    pool.close()
+    await eventually(lambda: idle.thread in closed)
+    assert abandoned.thread not in closed
+    pool.give_back(abandoned)
+    await eventually(lambda: abandoned.thread in closed)
 
 
 async def test_a_handler_that_returns_after_its_timeout_leaves_nothing(peers, connect):
