@@ -49,6 +49,7 @@ from gaia_grpc.cli.task_view import (
     state_text,
     usage_text,
 )
+from gaia_grpc.cli.workers.check import check_tasks
 from gaia_grpc.client._tasks._listing import check_options_applied
 from gaia_grpc.client.task_results import result_of
 from gaia_grpc.common.task_parts import MAX_CHILDREN
@@ -360,6 +361,7 @@ def wait_for_task(
         print(bytes_text(result, len(result) * 2))
 
 
+app.command("check")(check_tasks)
 app.command("dead")(list_dead)
 app.command("requeue")(requeue_tasks)
 app.command("delete")(bulk.delete_tasks)

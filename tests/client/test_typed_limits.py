@@ -96,7 +96,9 @@ async def test_io_outside_steps_beside_a_wait_is_reported(io, place, caplog):
 
     runs = []
     await attempt(body)
-    assert warnings(caplog, ".") == [IN_IO.format("query")]
+    stalled, skipped = warnings(caplog, ".")
+    assert stalled == IN_IO.format("query")
+    assert "it skips the signal 'verdict'" in skipped  # the second run returns at once
 
 
 @pytest.mark.parametrize(

@@ -10,11 +10,13 @@ import pytest
 from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.app import App, Mailbox, Signal, sleep, step
+from gaia_grpc.client._typed._dry_run import DryClaim
 from gaia_grpc.client._typed._function import TaskFunction
-from gaia_grpc.client._typed._local import LocalClaim, advance_clock
+from gaia_grpc.client._typed._local import LocalChildren, LocalClaim, advance_clock, run_once
 from gaia_grpc.client.jobs import Fail, Job, Release, _Suspend, current
 from tests.support.quick_run import few
 from tests.support.random_programs import ALL_LEAVES, LEAVES, Program
+from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 from tests.support.virtual_time import in_virtual_time
 
 GRACE_S = 2
@@ -49,6 +51,9 @@ class SlowClaim(LocalClaim):
 
 
 class Flow:
+    is_checked = False
+    """Whether a check replays the flow before each run and during each wait."""
+
     def __init__(self, seed, leaves=LEAVES, is_irregular=False):
         """With `is_irregular`, branches begin at different times, and the flow wakes late."""
         self._leaves, self._is_irregular = leaves, is_irregular
@@ -135,6 +140,8 @@ class Flow:
             await self._plan_messages()
         handler = TaskFunction("flow", self._function, is_flow=True).handler
         for _ in range(100):
+            if self.is_checked:
+                await asyncio.create_task(self._check())
             claim = SlowClaim(self._store, self._draw)
             current.set(job := Job(claim))
             run = asyncio.create_task(handler(job))
@@ -143,6 +150,8 @@ class Flow:
                 interruptions -= 1
                 await self._interrupt(claim, run)
             elif not run.cancelled() and isinstance(run.exception(), _Suspend):
+                if self.is_checked:
+                    await asyncio.create_task(self._check())
                 advance_clock(self._store)
                 if self._is_irregular:
                     self._store["now_ms"] += self._draw.choice([0, 7_000, 130_000])
@@ -152,6 +161,15 @@ class Flow:
             except* ConnectionError:
                 self.failed_attempts, self._is_failing = self.failed_attempts + 1, False
         raise AssertionError("the flow does not end")
+
+    async def _check(self):
+        children = await LocalChildren(LocalClaim(Task(), dict(self._store))).read()
+        stored = Task(checkpoint=self._store["checkpoint"], child_count=len(children))
+        claim = DryClaim(stored, children, read_payload=None)
+        copy = Flow(self._seed, self._leaves, self._is_irregular)
+        with suppress(_Suspend):
+            await run_once(TaskFunction("flow", copy._function, is_flow=True).handler, claim)
+        assert (claim.children.skipped, copy.calls) == ([], {}), self._seed
 
     async def _interrupt(self, claim, run):
         if self._draw.random() < 0.5:
@@ -229,3 +247,13 @@ async def test_arguments_that_change_their_order_always_fail_the_flow():
         else:
             assert not flow.directions, seed
     assert refusals
+
+
+@pytest.mark.parametrize("first_seed", few(range(0, 1_000, 10), 1))
+@in_virtual_time
+async def test_a_check_finds_no_fault_in_unchanged_code_and_runs_no_step(first_seed):
+    leaves = tuple(each for each in (*ALL_LEAVES, "deadline") if each != "flaky")
+    for seed in range(first_seed, first_seed + 10):
+        flow = Flow(seed, leaves, is_irregular=True)
+        flow.is_checked = True
+        assert await flow.finish(3) == await flow.program().run(), seed

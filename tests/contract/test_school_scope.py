@@ -68,7 +68,7 @@ SHARED_READS = {
     "": "status",
     "locks": "list get",
     "sessions": "list watch get scores score",
-    "tasks": "list watch explain get wait output stats",
+    "tasks": "list watch explain get wait output stats check",
     "tasks policy": "list",
 }
 SHARED_CHANGES = {"": "worker", "locks": "release", "tasks": "signal", "tasks policy": "put delete"}

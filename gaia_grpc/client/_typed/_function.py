@@ -10,6 +10,7 @@ from typing import Any, TypeVar
 
 from gaia_grpc.client._typed._children import Children
 from gaia_grpc.client._typed._codec import codec_of
+from gaia_grpc.client._typed._dry_run import DryClaim
 from gaia_grpc.client._typed._local import LocalChildren, LocalClaim
 from gaia_grpc.client._typed._run import Run, current_run
 from gaia_grpc.client.jobs import AnyJob, Fail, Pause, Release, Retry, held_claim_of
@@ -29,8 +30,11 @@ class TaskFunction:
         self.handler: Any = self._run if inspect.iscoroutinefunction(function) else self._run_plain
 
     async def _run(self, job: AnyJob, call: Awaitable[Any] | None = None) -> bytes:
-        claim, children = held_claim_of(job), None
-        if self.is_flow:
+        claim = held_claim_of(job)
+        children: Children | None = None
+        if isinstance(claim, DryClaim):
+            children = claim.children
+        elif self.is_flow:
             children = LocalChildren(claim) if isinstance(claim, LocalClaim) else Children(claim)
         call = call or self._function(self.argument.decode(job.payload))
         try:

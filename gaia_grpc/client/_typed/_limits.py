@@ -29,6 +29,6 @@ async def has_many_children(children: Children) -> bool:
     """A message counts once it is read, or the threshold could be crossed between two runs."""
     if is_near(children.count, MAX_CHILDREN):  # otherwise it needs no call
         with suppress(GaiaError):
-            flow = await children._read_flow()
+            flow = await children.read_flow()
             return is_near(flow.child_count - flow.unread_messages, MAX_CHILDREN)
     return False

@@ -44,6 +44,8 @@ class OpenWaits:
         self._searched = asyncio.Event()
         self._function_in_io: str | None = None
         """What the last search has found."""
+        self.has_stalled_branch = False
+        """Whether a branch may have been outside all calls when a wait ended the run."""
 
     async def wait_or_suspend(self, call: Call, group: str, suspend: _Suspend) -> None:
         """Returns once the children have finished. Ends the run once no step is in flight."""
@@ -58,13 +60,19 @@ class OpenWaits:
             while not await ending.wait_until_idle_or_added(call):
                 refusal = await self._timer_refusal()
                 if ending.is_idle or ending.is_over:
-                    if self._function_in_io and not ending.is_over and refusal is None:
-                        task_id = self._children.claim.task.task_id
-                        LOG.warning(IO_OUTSIDE_STEPS, task_id, self._function_in_io)
+                    if not ending.is_over and refusal is None:
+                        self._note_stalled_branch(call)
                     await ending.cancel_idle_function(refusal or self._delayed or suspend)
         finally:
             self._watchers.pop(call).cancel()
             del self._groups[call]
+
+    def _note_stalled_branch(self, wait: Call) -> None:
+        if self._search is None:
+            self.has_stalled_branch = wait.task is not self._ending.main
+        elif self._function_in_io:
+            self.has_stalled_branch = True
+            LOG.warning(IO_OUTSIDE_STEPS, self._children.claim.task.task_id, self._function_in_io)
 
     def close(self) -> None:
         for each in self._watchers.values():
@@ -97,7 +105,7 @@ class OpenWaits:
 
     async def _timer_refusal(self) -> Fail | None:
         """The search has a task of its own, since it can read only suspended coroutines."""
-        if not self._has_timed_wait.is_set() or self._ending.is_over:
+        if not (self._has_timed_wait.is_set() or self._children.is_dry) or self._ending.is_over:
             return None
         if self._search is None or self._search.done():
             self._search = asyncio.create_task(self._find_lost_timer())

@@ -1,4 +1,4 @@
-"""`step`, as programs call it."""
+"""`step` and `patched`, as programs call them."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from gaia_grpc.client._handlers._threads import in_thread
 from gaia_grpc.client._typed._run import current_run, misuse
 from gaia_grpc.client._typed._step_values import StepCodec
 from gaia_grpc.client.jobs import Fail, current
+from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 
 T = TypeVar("T")
 P = ParamSpec("P")
@@ -46,3 +47,14 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
     if current.get(None) is not None:
         raise Fail("steps are stored only in an async function of @app.task or @app.flow")
     return call()
+
+
+async def patched(name: str) -> bool:
+    """Returns False in a task that had passed this place before the call was added, otherwise True.
+
+    The value of each name is stored, so every later run gets the same. Outside a task, it is True.
+    """
+    if not is_plain_id(str(name)):
+        raise misuse(f"write patched(name); the name {PLAIN_RULE}")
+    run = current_run.get()
+    return run is None or await run.patched(str(name))

@@ -1,0 +1,489 @@
+"""The code of waiting flows changes: the worker's warning, `App.check` and `patched`."""
+
+import asyncio
+from collections import Counter
+
+import pytest
+
+from gaia_grpc.app import App, Mailbox, Signal, patched, step
+from gaia_grpc.client import JSON, Client, Fail, Pause, Retry, Worker, current_job
+from gaia_grpc.client._typed import _check, _order
+from gaia_grpc.client.tasks import TasksApi
+from gaia_grpc.errors import ConfigError, InvalidArgumentError
+from tests.support.served_peer import TIMEOUT_S
+
+pytestmark = pytest.mark.twin_only
+DAY_S = 86_400
+OPENING = ["Welcome", "Ask me"]
+inbox, verdict, stop = Mailbox("inbox", str), Signal("verdict", str), Signal("stop", None)
+
+
+class School:
+    """Each method takes the function of the flow, as one deployment has it."""
+
+    def __init__(self, client, address, caplog):
+        self.client, self.tasks, self._address, self._caplog = client, client.tasks, address, caplog
+
+    def app(self, function):
+        app = App(self._address, discover_peers=False)
+        app.flow("flow")(function)
+        app.task("shout")(shout_text)
+        return app
+
+    async def enqueue(self, **options):
+        return (await self.tasks.enqueue("flow", b"null", **options)).task_id
+
+    async def work(self, function):
+        """Runs a worker until every task waits or has finished."""
+        worker = Worker(self.client, name="w", concurrency=4)
+        await self.app(function).register(worker)
+        async with worker, asyncio.timeout(TIMEOUT_S):
+            while (stats := await self.tasks.stats()).pending or stats.claimed:  # noqa: ASYNC110
+                await asyncio.sleep(0.005)
+
+    async def start(self, function, *messages, **options):
+        """Returns a flow that has got one message after the other."""
+        task_id = await self.enqueue(**options)
+        await self.work(function)
+        for each in messages:
+            await self.say(function, task_id, each)
+        return task_id
+
+    async def say(self, function, task_id, message):
+        await self.tasks.send_message(task_id, "inbox", f'"{message}"'.encode())
+        await self.work(function)
+
+    async def approve(self, function, task_id):
+        await self.tasks.send_signal(task_id, "verdict", b'"good"')
+        await self.work(function)
+
+    async def result(self, task_id):
+        return await self.tasks.result(task_id, codec=JSON, timeout=TIMEOUT_S)
+
+    async def causes(self, function, **options):
+        result = await self.app(function).check(**options)
+        assert not result.unchecked
+        return {each.cause: each.task_ids for each in result.unfit}
+
+    def take_warnings(self):
+        found = [each for each in self._caplog.messages if "no longer fits" in each]
+        self._caplog.clear()
+        return found
+
+
+@pytest.fixture
+async def school(serve, caplog):
+    async with (
+        serve({"task.retry_base": "0ms"}) as peer,
+        Client.connect(peer.address, discover_peers=False, timeout=TIMEOUT_S) as client,
+    ):
+        yield (school := School(client, peer.address, caplog))
+    assert not school.take_warnings()
+
+
+async def shout_text(text: str) -> str:
+    if text == "unlucky" and (tries.update([text]) or tries[text] == 1):
+        raise Fail("not now")
+    return text.upper()
+
+
+tries = Counter()
+shout = App().remote("shout", str, str)
+
+
+async def ask_model(history: list[str]) -> str:
+    tries["model"] += 1
+    return f"About {history[-1]}"
+
+
+async def converse(history):
+    while (question := await inbox.next(timeout=DAY_S)) != "bye":
+        history.append(question)
+        history.append(await step(f"answer-{len(history)}", ask_model, history))
+    return history
+
+
+async def chat(_: None) -> list[str]:
+    return await converse([])
+
+
+async def longer_chat(_: None) -> list[str]:
+    return await converse([*OPENING])
+
+
+async def patched_chat(_: None) -> list[str]:
+    return await converse([*OPENING] if await patched("opening") else [])
+
+
+async def mistyped_chat(_: None) -> list[str]:
+    return await converse(openning)  # noqa: F821 - the mistake that is deployed
+
+
+def beside_stop(function):
+    async def racing(_: None) -> list[str]:
+        stopping = asyncio.create_task(stop.wait(timeout=DAY_S))
+        try:
+            return await asyncio.create_task(function(None))
+        finally:
+            stopping.cancel()
+
+    return racing
+
+
+def sequence(*calls):
+    """Returns a flow with these steps, maps, messages and patches. It ends with a wait."""
+
+    async def flow(_: None) -> list:
+        values = [await call(*each.split()) for each in calls]
+        return [*values, await verdict.wait(timeout=DAY_S)]
+
+    async def call(kind, name):
+        if kind == "step":
+            return await step(name, shout_text, name)
+        if kind == "map":
+            return await shout.map(name, [name])
+        return await (patched(name) if kind == "patch" else inbox.next(timeout=DAY_S))
+
+    return flow
+
+
+@pytest.fixture(autouse=True)
+def _fresh(monkeypatch):
+    tries.clear()
+    monkeypatch.setattr(_order, "MARGIN_S", 0.05)
+
+
+def skips(what):
+    return f"it skips the {what}, or makes a new call before it"
+
+
+def turns(*questions):
+    return [text for each in questions for text in (each, f"About {each}")]
+
+
+async def all_tasks(school):
+    return [(await school.tasks.get(each)).task async for each in school.tasks.list()]
+
+
+@pytest.mark.parametrize("wrap", [lambda each: each, beside_stop], ids=["alone", "beside a signal"])
+async def test_the_check_names_the_chats_that_new_code_would_spoil_and_a_patch_saves_them(
+    school, wrap
+):
+    questions = [[], ["ice"], ["ice", "air"], ["a", "b", "c"], ["a", "b", "c", "d"]]
+    chats = [await school.start(wrap(chat), *each) for each in questions]
+    await school.start(wrap(chat), "bye")
+    before, calls = await all_tasks(school), tries["model"]
+
+    assert await school.causes(wrap(chat)) == {}
+    assert await school.causes(wrap(patched_chat)) == {}
+    result = await school.app(wrap(longer_chat)).check()
+    [group] = result.unfit
+    assert (result.count, group.count, group.cause) == (5, 4, skips("step 'answer-1'"))
+    assert len(set(group.task_ids) & set(chats[1:])) == len(group.task_ids) == 3
+    [group] = (await school.app(wrap(mistyped_chat)).check()).unfit
+    assert (group.count, group.cause) == (5, "NameError: name 'openning' is not defined")
+    assert (await all_tasks(school), tries["model"]) == (before, calls)
+
+    new = await school.enqueue()
+    await school.tasks.send_message(new, "inbox", b'"early"')
+    for task_id in [*chats, new]:
+        await school.say(wrap(patched_chat), task_id, "wood")
+    assert await school.causes(wrap(patched_chat)) == {}
+    for task_id, earlier in zip(chats, questions, strict=True):
+        await school.say(wrap(patched_chat), task_id, "bye")
+        assert await school.result(task_id) == turns(*earlier, "wood")
+    assert await school.causes(wrap(longer_chat)) == {}  # the call may now be removed
+    await school.say(wrap(longer_chat), new, "bye")
+    assert await school.result(new) == OPENING + turns("early", "wood")
+    assert tries["model"] == calls + 7
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "earlier", "skipped"),
+    [
+        (chat, longer_chat, ["ice", "air"], "answer-1"),
+        (beside_stop(chat), beside_stop(longer_chat), ["ice"], "answer-1"),
+        (longer_chat, chat, ["ice"], "answer-3"),
+    ],
+    ids=["longer", "beside a signal", "shorter"],
+)
+async def test_a_run_that_skips_a_stored_step_warns_once_and_continues(
+    school, old, new, earlier, skipped
+):
+    task_id = await school.start(old, *earlier)
+    await school.say(new, task_id, "wood")
+    [warning] = school.take_warnings()
+    assert f"the flow flow of task {task_id} " in warning
+    assert f"it skips the step '{skipped}'." in warning
+    await school.say(new, task_id, "bye")
+    assert len(school.take_warnings()) <= 1
+    assert "wood" in await school.result(task_id)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "skipped", "warns"),
+    [
+        (["step a", "step b"], ["step a", "step c"], "step 'b'", True),
+        (["step a", "step b"], ["step b", "step a"], "step 'a'", True),
+        (["step a"], [], "step 'a'", True),
+        (["step a"], ["step new", "step a"], "step 'a'", False),
+        (["step a"], ["step a", "step new"], "signal 'verdict'", False),
+        (["map a"], ["map b"], "map 'a'", True),
+        (["step a", "map m"], ["step a"], "map 'm'", True),
+        (["message -"], [], "mailbox 'inbox'", True),
+    ],
+    ids=str,
+)
+async def test_each_kind_of_change_is_found_and_an_added_step_causes_no_warning(
+    school, old, new, skipped, warns
+):
+    task_id = await school.start(sequence(*old), *["ice"] * ("message -" in old))
+    assert await school.causes(sequence(*old)) == {}
+    assert await school.causes(sequence(*new)) == {skips(skipped): [task_id]}
+    await school.approve(sequence(*new), task_id)
+    assert (await school.result(task_id))[-1] == "good"
+    assert {skipped in each for each in school.take_warnings()} == ({True} if warns else set())
+
+
+async def test_the_check_finds_renamed_concurrent_steps_and_a_changed_value(school):
+    def gathering(*names, function=shout_text):
+        async def flow(_: None) -> None:
+            await asyncio.gather(*(step(each, function, each) for each in names))
+            await verdict.wait(timeout=DAY_S)
+
+        return flow
+
+    async def count(text: str) -> int:
+        return len(text)
+
+    task_id = await school.start(gathering("a", "b"))
+    assert await school.causes(gathering("c", "d")) == {skips("step 'a'"): [task_id]}
+    await school.tasks.send_signal(task_id, "verdict", b'"good"')
+    [cause] = await school.causes(gathering("a", "b", function=count))
+    assert cause.startswith("StepChanged: step 'a'")
+
+
+@pytest.mark.parametrize("place", range(4))
+@pytest.mark.parametrize("kind", ["step", "map"])
+@pytest.mark.parametrize("is_woken", [False, True])
+async def test_a_patch_is_false_only_where_the_flow_had_passed(school, place, kind, is_woken):
+    old = [f"{kind} a", "message -", f"{kind} b"]
+    new = sequence(*old[:place], "patch p", *old[place:])
+    at_mailbox = await school.start(sequence(*old))
+    at_signal = await school.start(sequence(*old), "ice")
+    unstarted = await school.enqueue()
+    for task_id in (at_mailbox, at_signal, unstarted) if is_woken else ():
+        await school.tasks.send_signal(task_id, "verdict", b'"good"')
+    for task_id in (at_mailbox, unstarted):
+        await school.tasks.send_message(task_id, "inbox", b'"ice"')
+    await school.work(new)
+    values = []
+    for task_id in (at_mailbox, at_signal, unstarted):
+        await school.approve(new, task_id)
+        values.append((await school.result(task_id))[place])
+    assert values == [place > 1, False, True]
+
+
+async def test_a_patch_is_false_beside_a_wait_that_the_flow_had_begun_before_it(school):
+    def flow_with(has_patch):
+        async def flow(_: None) -> list[bool]:
+            waiting = asyncio.create_task(verdict.wait(timeout=DAY_S))
+            await step("a", shout_text, "a")
+            before = has_patch and await patched("before")
+            await waiting
+            return [before, await patched("after"), await patched("before")]
+
+        return flow
+
+    task_id = await school.start(flow_with(False))
+    await school.approve(flow_with(True), task_id)
+    assert await school.result(task_id) == [False, True, False]
+
+
+async def test_a_patch_lasts_through_a_retry_but_not_through_one_from_the_start(school):
+    seen = []
+
+    async def flow(_: None) -> None:
+        seen.append(await patched("p"))
+        await shout.map("m", ["m"])
+        if len(seen) < 3:
+            raise Retry(from_start=len(seen) == 2)
+
+    async def failing(_: None) -> None:
+        await shout.map("m", ["m"])
+        raise Fail
+
+    await school.tasks.requeue(task_id := await school.start(failing))
+    await school.work(flow)
+    await school.result(task_id)
+    assert seen[:3] == [False, False, True]
+
+
+async def test_a_patch_does_not_keep_a_requeue_from_repeating_a_failed_child(school):
+    async def flow(_: None) -> str:
+        [text] = await shout.map("m", ["unlucky"])
+        if await patched("p") and not isinstance(text, str):
+            raise Fail("a child has failed")
+        return text
+
+    await school.tasks.requeue(task_id := await school.start(flow))
+    await school.work(flow)
+    assert await school.result(task_id) == "UNLUCKY"
+
+
+async def by_attempt(_: None) -> None:
+    attempt = current_job().attempt
+    await step(f"step-{attempt}", shout_text, "a")
+    await shout.map(f"map-{attempt}", ["a"])
+    await step("common", shout_text, "a")
+    if attempt == 1:
+        raise ConnectionError
+    await converse([])
+
+
+async def cleaning_up(_: None) -> None:
+    if not tries["outside"]:
+        tries["outside"] += 1
+        await step("clean-up", shout_text, "a")
+        raise ConnectionError
+    await converse([])
+
+
+async def telling_of_a_child(_: None) -> None:
+    [text] = await shout.map("m", ["unlucky"])
+    if not isinstance(text, str):
+        await step("tell", shout_text, "a")
+        raise text
+    await converse([])
+
+
+@pytest.mark.parametrize("flow", [by_attempt, cleaning_up, telling_of_a_child])
+async def test_another_path_after_a_failure_is_no_change_but_a_later_change_is_found(school, flow):
+    task_id = await school.start(flow)
+    if flow is telling_of_a_child:
+        await school.tasks.requeue(task_id)
+        assert await school.causes(flow) == {}
+        await school.work(flow)
+    for message in ("ice", "air"):
+        assert await school.causes(flow) == {}
+        await school.say(flow, task_id, message)
+    assert not school.take_warnings()
+    assert [*(await school.causes(sequence())).values()] == [[task_id]]
+
+
+async def test_a_cancelled_and_requeued_flow_still_fits(school):
+    task_id = await school.start(beside_stop(chat), "ice")
+    await school.tasks.cancel(task_id)
+    await school.tasks.requeue(task_id)
+    assert await school.causes(beside_stop(chat)) == {}
+    await school.say(beside_stop(patched_chat), task_id, "bye")
+    assert await school.result(task_id) == turns("ice")
+
+
+async def test_an_error_after_all_that_is_stored_may_be_the_flows_proper_outcome(school):
+    async def refusing(_: None) -> None:
+        raise Fail(await verdict.wait(timeout=DAY_S))
+
+    async def with_argument(_: int) -> None:
+        pass
+
+    task_id = await school.start(refusing)
+    await school.tasks.send_signal(task_id, "verdict", b'"good"')
+    assert await school.causes(refusing) == {}
+    [cause] = await school.causes(with_argument)
+    assert cause.startswith("UndecodableError")
+
+
+async def test_the_check_lists_the_flows_that_it_cannot_replay(school, monkeypatch):
+    async def hanging(_: None) -> None:
+        await asyncio.Event().wait()
+
+    async def enqueueing(_: None) -> None:
+        await shout.enqueue("again")
+
+    async def pausing(_: None) -> None:
+        raise Pause("the provider is busy")
+
+    await school.start(chat)
+    causes = []
+    for flow in (enqueueing, pausing, hanging):
+        monkeypatch.setattr(_check, "REPLAY_TIMEOUT_S", 0.01 if flow is hanging else TIMEOUT_S)
+        result = await school.app(flow).check()
+        assert (result.count, result.unfit) == (1, [])
+        causes += [each.cause for each in result.unchecked]
+    assert causes == [
+        "it calls the cluster outside a step",
+        "Pause: the provider is busy",
+        "its replay takes over 0.01 s",
+    ]
+
+
+async def test_a_flow_that_continues_while_it_is_read_is_read_again(school, monkeypatch):
+    task_id, get, moves = await school.start(chat), TasksApi.get, ["ice"]
+
+    async def get_and_continue(*arguments):
+        response = await get(*arguments)
+        if moves:
+            await school.say(chat, task_id, moves.pop())
+        return response
+
+    monkeypatch.setattr(TasksApi, "get", get_and_continue)
+    assert await school.causes(longer_chat) == {skips("step 'answer-1'"): [task_id]}
+    moves += ["air"] * _check.MAX_READS
+    [group] = (await school.app(chat).check()).unchecked
+    assert group.cause == "its children change while they are read"
+
+
+async def test_the_check_has_a_filter_a_limit_progress_and_hooks(school, monkeypatch):
+    async def by_id(_: None) -> None:
+        raise KeyError(next(names))
+
+    for _ in range(5):
+        await school.start(chat)
+    app, events, names = school.app(by_id), [], iter(["anna", "ben-1", "ben-2", "cem", "dora"])
+    app.flow("other")(chat)
+
+    @app.lifespan
+    async def lifespan():
+        events.append("begin")
+        yield
+        events.append("end")
+
+    @app.around_attempt
+    def around(job):
+        events.append(job.task_type)
+        yield
+
+    monkeypatch.setattr(_check, "MAX_CAUSES", 2)
+    monkeypatch.setattr(_check, "CONCURRENT_FLOWS", 1)
+    groups = [(each.cause, each.count) for each in (await app.check()).unfit]
+    assert groups == [("KeyError: 'ben-1'", 2), ("other causes", 2), ("KeyError: 'anna'", 1)]
+    events.clear()
+    assert (await app.check(limit=2, on_progress=events.append)).count == 2
+    assert events == ["begin", "flow", 1, "flow", 2, "end"]
+    assert (await app.check(task_type="other")).count == 0
+    with pytest.raises(ConfigError, match="no flow shout; the flows are: flow, other"):
+        await app.check(task_type="shout")
+
+
+async def test_patched_works_in_local_and_outside_a_task(caplog):
+    def local(function, store, *messages):
+        return App().flow("chat")(function).local(None, store, signals={inbox: [*messages]})
+
+    assert await local(patched_chat, {}, "ice", "bye") == OPENING + turns("ice")
+    assert await local(chat, store := {}, "ice", "bye") == turns("ice")
+    assert await local(patched_chat, store, "ice", "bye") == turns("ice")
+    assert await patched("opening")
+    assert not caplog.messages
+
+
+@pytest.mark.parametrize("has_checkpoint", [False, True])
+async def test_a_patch_and_a_checkpoint_refuse_each_other(has_checkpoint):
+    async def flow(_: None) -> None:
+        await patched("p")
+        await current_job().checkpoint(b"1")
+
+    store = {"checkpoint": b"1"} if has_checkpoint else {}
+    with pytest.raises((Fail, InvalidArgumentError), match="checkpoint") as raised:
+        await App().flow("flow")(flow).local(None, store)
+    assert isinstance(raised.value, Fail) == has_checkpoint
