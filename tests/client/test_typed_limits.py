@@ -2,7 +2,7 @@
 
 import asyncio
 import threading
-from contextlib import suppress
+from contextlib import asynccontextmanager, suppress
 
 import anyio
 import pytest
@@ -14,7 +14,7 @@ from tests.client.test_typed_mailboxes import inbox
 from tests.client.test_typed_waits import DAY, attempt, child, race, verdict
 
 NEAR = "task local has used 80 % of "
-IN_IO = "flow local leaves its worker for a wait while {} awaits something outside a step"
+IN_IO = "flow local leaves its worker for a wait while {} seems to await something outside a step"
 
 
 def warnings(caplog, separator=";"):
@@ -115,6 +115,51 @@ async def test_io_outside_steps_beside_a_wait_is_reported(io, place, caplog):
 async def test_a_branch_that_awaits_a_wait_is_not_reported(shape, caplog):
     await attempt(lambda: shape(sleep("pause", DAY)))
     assert caplog.messages == []
+
+
+async def in_generator(wait):
+    async def events():
+        yield await asyncio.wait([asyncio.create_task(wait)])
+
+    async for _ in events():
+        pass
+
+
+async def in_context_manager(wait):
+    @asynccontextmanager
+    async def group():
+        async with asyncio.TaskGroup() as tasks:
+            yield tasks
+
+    async with group() as tasks:
+        tasks.create_task(wait)
+
+
+@pytest.mark.parametrize("shape", [in_generator, in_context_manager])
+async def test_a_branch_behind_an_async_generator_is_not_reported(shape, caplog):
+    await attempt(lambda: shape(sleep("pause", DAY)))
+    assert caplog.messages == []
+
+
+async def test_a_stalled_async_generator_is_not_taken_for_changed_code(caplog):
+    async def events():
+        yield await (asyncio.Event().wait() if len(runs) == 2 else asyncio.sleep(0))
+
+    async def branch():
+        await anext(events())
+        await sleep("night", DAY)
+
+    async def pauses():
+        await sleep("first", 1)
+        await sleep("second", 1)
+
+    async def body():
+        runs.append(1)
+        await asyncio.gather(pauses(), branch())
+
+    runs = []
+    await attempt(body)
+    assert (len(runs), caplog.messages) == (4, [])
 
 
 async def test_branches_that_await_each_other_are_not_reported(caplog):

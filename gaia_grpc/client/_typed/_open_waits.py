@@ -22,8 +22,8 @@ LOST_TIMER = (
     "waits. Use signal.wait(timeout=...), or sleep(name, duration, unless=signal)"
 )
 IO_OUTSIDE_STEPS = (
-    "flow %s leaves its worker for a wait while %s awaits something outside a step. That branch "
-    "gets no further until a wait ends, so move its I/O into a step"
+    "flow %s leaves its worker for a wait while %s seems to await something outside a step. That "
+    "branch gets no further until a wait ends; if that is I/O, move it into a step"
 )
 
 
@@ -70,8 +70,9 @@ class OpenWaits:
     def _note_stalled_branch(self, wait: Call) -> None:
         if self._search is None:
             self.has_stalled_branch = wait.task is not self._ending.main
-        elif self._function_in_io:
+        elif self._function_in_io is not None:
             self.has_stalled_branch = True
+        if self._function_in_io:
             LOG.warning(IO_OUTSIDE_STEPS, self._children.claim.task.task_id, self._function_in_io)
 
     def close(self) -> None:

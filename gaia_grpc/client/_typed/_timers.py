@@ -41,16 +41,30 @@ def awaited_futures(main: asyncio.Task[Any], function: object) -> dict[object, b
 
 
 def function_in_io(futures: Collection[object], waits: Set[object], function: object) -> str | None:
-    """Returns the function of a branch that seems to await I/O. `waits` are tasks in waits."""
+    """Returns the function of a branch that seems to await I/O. `waits` are tasks in waits.
+
+    The name is empty if an async generator awaits other branches, which `futures` may lack.
+    """
     own_packages = _package_of(function), "gaia_grpc"
     if any(_package_of(_coroutine_of(each)) not in own_packages for each in waits - {*futures}):
         return None  # a library runs that wait, as for an agent's tool, and may be awaiting it
+    is_hidden = False
     for future in futures:
         stack = [] if future in waits else list(_stack(_coroutine_of(future)))
-        if stack and _awaits_io(getattr(future, "_fut_waiter", None), stack):
-            own = [each for each in stack if _package_of(each) == own_packages[0]]
-            return (own[-1] if own else stack[0]).__qualname__
-    return None
+        if stack and _awaits_io(waiter := getattr(future, "_fut_waiter", None), stack):
+            if _awaits_io(waiter, [*stack, *_inside_generators(stack[-1].cr_await)]):
+                own = [each for each in stack if _package_of(each) == own_packages[0]]
+                return (own[-1] if own else stack[0]).__qualname__
+            is_hidden = True
+    return "" if is_hidden else None
+
+
+def _inside_generators(awaited: object) -> Iterator[CoroutineType[Any, Any, Any]]:
+    """Continues a `_stack` that ends at the call of an async generator."""
+    for each in gc.get_referents(awaited):
+        if inspect.isasyncgen(each):
+            yield from (stack := list(_stack(each.ag_await)))
+            yield from _inside_generators(stack[-1].cr_await if stack else each.ag_await)
 
 
 def _awaits_io(waiter: object, stack: list[CoroutineType[Any, Any, Any]]) -> bool:
