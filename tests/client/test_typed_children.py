@@ -55,7 +55,7 @@ class ListedChildren(Children):
         self.watched.append(task_id)
         self.change(task_id)
 
-    async def _read_flow(self):
+    async def read_flow(self):
         return self._flow()
 
     async def read(self, changed_since=None):
@@ -70,7 +70,7 @@ class ListedChildren(Children):
 
 @pytest.fixture
 async def children():
-    await (children := ListedChildren(A, B))._read_once()
+    await (children := ListedChildren(A, B)).read_once()
     return children
 
 
@@ -80,7 +80,7 @@ async def test_a_map_ends_with_its_last_child_and_only_changes_are_listed(childr
     children.change(A)
     assert await children.has_ended()
     assert children.lists == [[A, B], [B], [A]]
-    assert [children._with_key(each).state for each in (A, B)] == [TASK_STATE_COMPLETED] * 2
+    assert [children.with_key(each).state for each in (A, B)] == [TASK_STATE_COMPLETED] * 2
 
 
 async def test_each_open_child_is_watched_once(children):

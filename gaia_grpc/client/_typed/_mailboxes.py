@@ -64,8 +64,8 @@ class MailboxReaders:
 
     async def _warn_if_new(self, wait: Wait) -> None:
         """Each replay gets here too, but only one run adds this wait."""
-        await self._children._read_once()
-        if self._children._with_key(wait.key) is None:
+        await self._children.read_once()
+        if self._children.with_key(wait.key) is None:
             warn_of_limit(self._children.claim.task.task_id, f"its mailbox {wait.mailbox}")
 
     async def finish(self) -> None:
