@@ -1,6 +1,7 @@
 """Sleeps, signals and races of waits, without a cluster."""
 
 import asyncio
+from contextlib import suppress
 from datetime import timedelta
 from typing import Annotated
 from unittest.mock import patch
@@ -371,6 +372,33 @@ async def test_a_retry_repeats_a_step_that_timed_out_after_a_wait():
     assert await attempt(body, store) == "published"
 
 
+@in_virtual_time
+async def test_a_retry_repeats_a_step_that_began_after_a_wait_and_timed_out_beside_another():
+    store, calls = {}, []
+
+    async def model() -> str:
+        calls.append("model")
+        if len(calls) == 1:
+            await timer_shapes.forever()
+        return "answer"
+
+    async def body():
+        listener = asyncio.create_task(sleep("later", 9 * DAY))
+        await sleep("first", DAY)
+        answer = None
+        with suppress(TimeoutError):
+            answer = await asyncio.wait_for(step("answer", model), 1)
+        if answer is None:
+            await step("tell-student", int)
+            raise ConnectionError("the model did not answer")
+        listener.cancel()
+        return answer
+
+    with pytest.raises(ConnectionError):
+        await attempt(body, store)
+    assert await attempt(body, store) == "answer"
+
+
 WAIT = {"kind": Kind.MAP, "beside": 1}
 CANCELLED = {"kind": Kind.CANCELLED, "beside": 0}
 STEP = {"kind": Kind.VALUE, "beside": 1}
@@ -384,6 +412,7 @@ STEP = {"kind": Kind.VALUE, "beside": 1}
         ([WAIT | {"beside": 2}, CANCELLED, CANCELLED, STEP], {"1", "2"}),
         ([WAIT | {"beside": None}, CANCELLED, STEP], set()),
         ([WAIT, CANCELLED | {"beside": None}, STEP], set()),
+        ([WAIT, CANCELLED | {"is_rival": False}, CANCELLED, STEP], {"2"}),
         ([WAIT, STEP, CANCELLED, STEP], set()),
         ([WAIT, CANCELLED, STEP | {"parent": "outer"}], set()),
         ([WAIT, CANCELLED, STEP, WAIT, CANCELLED], {"1"}),

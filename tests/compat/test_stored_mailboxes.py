@@ -1,5 +1,6 @@
 """Flows of a release read each message once, and their races keep their winners."""
 
+import copy
 import json
 
 import pytest
@@ -32,7 +33,19 @@ def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "mailboxes.tar.xz", tmp_path_factory.mktemp("mailboxes"))
 
 
-def assert_flows_and_rights_continue(stored, cluster):
+def with_kept_attempts(finished):
+    """From level 31 on, the flows that still waited in their third attempt continue in it."""
+    kept = copy.deepcopy(finished)
+    for name in (f"third-attempt-{run}" for run in RUNS):
+        kept["paid_calls"].remove(f"attempt-1 {name}")
+        kept["paid_calls"] = sorted([*kept["paid_calls"], f"attempt-3 {name}"])
+        kept["evening"][name]["output"] = kept["morning"][name]["output"] = "attempt-3. "
+        result = kept["morning"][name]["result"]
+        kept["morning"][name]["result"] = result.replace("attempt-1 of", "attempt-3 of")
+    return kept
+
+
+def assert_flows_and_rights_continue(stored, cluster, expected):
     recorded = stored.answers
     flows = FollowedFlows(cluster, stored.folder / "files", recorded["ids"])
     assert flows.changed_rights(recorded["rights"]) == []
@@ -42,7 +55,7 @@ def assert_flows_and_rights_continue(stored, cluster):
 
     finished = flows.finish(stored.shift_ms, recorded["observed"])
     assert set(finished["paid_calls"]) & set(recorded["paid_calls"]) == set()
-    assert finished == recorded["finished"]
+    assert finished == expected
     results = {name: json.loads(each["result"]) for name, each in finished["morning"].items()}
     for run in RUNS:
         assert recorded["observed"][f"chat-woken-{run}"]["unread_messages"] == 2
@@ -56,17 +69,19 @@ def test_tasks_are_unchanged_and_flows_continue_at_the_level_of_the_release(stor
     with SecureCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []
-        assert_flows_and_rights_continue(stored, cluster)
+        assert_flows_and_rights_continue(stored, cluster, stored.answers["finished"])
 
 
 def test_nothing_is_lost_and_flows_continue_at_the_level_of_today(stored):
     with SecureCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)
         assert stored.losses(cluster, "n1") == []
-        assert_flows_and_rights_continue(stored, cluster)
+        expected = with_kept_attempts(stored.answers["finished"])
+        assert_flows_and_rights_continue(stored, cluster, expected)
 
 
 def test_flows_continue_after_a_restore(stored):
     with RestoredCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)
-        assert_flows_and_rights_continue(stored, cluster)
+        expected = with_kept_attempts(stored.answers["finished"])
+        assert_flows_and_rights_continue(stored, cluster, expected)

@@ -64,6 +64,22 @@ async def test_a_flow_that_asks_a_teacher_in_its_last_attempt_keeps_her_mark(rig
     assert (model_attempts, publish_attempts) == ([1, 2, 3, 4], [4, 4, 4])
 
 
+async def test_a_flow_keeps_its_attempt_if_its_first_step_follows_the_wait(rig):
+    @rig.app.flow("grade")
+    async def grade(_: None) -> str:
+        rig.calls["run"] += 1
+        if rig.calls["run"] == 1:
+            raise ConnectionError("HTTP 503")
+        if current_job().attempt == 1:
+            return "the model's mark"
+        return await step("store", str, await verdict.wait(timeout=DAY_S))
+
+    async with rig.worker():
+        await blocked(rig, (handle := await grade.enqueue(None)).task_id)
+        await handle.send(verdict, "good")
+        assert await handle.result(timeout=TIMEOUT_S) == "good"
+
+
 async def test_a_requeue_restarts_the_attempts_that_followed_a_wait(rig):
     attempts = []
 

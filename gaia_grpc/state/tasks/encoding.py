@@ -118,6 +118,8 @@ class TaskEncoder:
         if number in self._children.by_parent:
             current, unfinished = self._children.current(task), self._children.open_of(number)
             parts.append(_fields(child_count=len(current), open_child_count=len(unfinished)))
+        if task.rare.waited_retries:
+            parts.append(_fields(waited_retries=task.rare.waited_retries))
         return b"".join(parts)
 
     def has_text(self, task: Task) -> bool:

@@ -119,6 +119,27 @@ def test_a_signal_could_be_deleted_below_the_level():
     assert bulk(log, "DELETE", task_id=log.children(flow_id).tasks[0].task_id)[0] == (1, 0)
 
 
+@pytest.mark.parametrize(("level", "kept"), [(LONG_FLOWS_LEVEL - 1, 0), (LONG_FLOWS_LEVEL, 2)])
+def test_the_highest_retry_count_at_a_wait_stays_until_a_requeue_from_the_start(level, kept):
+    log = MailLog(level=level)
+    flow = log.begin()
+    for read_count, failures in enumerate((2, 1)):
+        for _ in range(failures):
+            log.fail(flow)
+            log.advance(HOUR_MS)
+            flow = log.take("flow")
+        log.post(flow.task_id, f"m{read_count}")
+        log.wait_for(flow, read_count)
+    log.fail(flow)
+    log.advance(HOUR_MS)
+    flow = log.take("flow")
+    assert (flow.retry_count, flow.waited_retries) == (1, kept)
+    log.machine = restored(whole(log.machine))
+    for from_start in (False, True):
+        log.cancel_and_requeue(flow.task_id, from_start=from_start)
+        assert log.task(flow.task_id).waited_retries == (0 if from_start else kept)
+
+
 def test_neither_a_full_queue_nor_retention_removes_a_message():
     log = MailLog(("task.max_mib", "16"))
     log.post(flow_id := log.enqueue("flow"), "a", value := bytes(1_000))

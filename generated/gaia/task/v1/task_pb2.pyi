@@ -399,6 +399,7 @@ class Task(_message.Message):
     OUTCOME_USED_FIELD_NUMBER: _builtins.int
     TOTAL_COST_MICROS_FIELD_NUMBER: _builtins.int
     UNREAD_MESSAGES_FIELD_NUMBER: _builtins.int
+    WAITED_RETRIES_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """Id, assigned by the cluster."""
     task_type: _builtins.str
@@ -482,6 +483,10 @@ class Task(_message.Message):
     """
     unread_messages: _builtins.int
     """Messages in its mailboxes beyond the highest AddWaitRequest.read_count. Only GetTask sets it."""
+    waited_retries: _builtins.int
+    """The highest retry_count that the end of a wait has reset, from feature level 31 on. A requeue
+    from the start clears it. The number of an attempt is the greater of the two, plus 1.
+    """
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the claim ends unless it is extended."""
@@ -566,10 +571,11 @@ class Task(_message.Message):
         outcome_used: _builtins.bool = ...,
         total_cost_micros: _builtins.int = ...,
         unread_messages: _builtins.int = ...,
+        waited_retries: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "pause", b"pause", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "outcome_used", b"outcome_used", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "total_cost_micros", b"total_cost_micros", "traceback", b"traceback", "unread_messages", b"unread_messages", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "outcome_used", b"outcome_used", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "total_cost_micros", b"total_cost_micros", "traceback", b"traceback", "unread_messages", b"unread_messages", "update_time", b"update_time", "usage", b"usage", "waited_retries", b"waited_retries"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
