@@ -8,9 +8,10 @@ import pytest
 from gaia_grpc.app import App, Mailbox, Signal, patched, step
 from gaia_grpc.client import JSON, Client, Fail, Pause, Retry, Worker, current_job
 from gaia_grpc.client._typed import _check, _order
+from gaia_grpc.client._typed._run import current_run
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
-from tests.support.served_peer import TIMEOUT_S
+from tests.support.served_peer import TIMEOUT_S, eventually
 
 pytestmark = pytest.mark.twin_only
 DAY_S = 86_400
@@ -21,8 +22,9 @@ inbox, verdict, stop = Mailbox("inbox", str), Signal("verdict", str), Signal("st
 class School:
     """Each method takes the function of the flow, as one deployment has it."""
 
-    def __init__(self, client, address, caplog):
-        self.client, self.tasks, self._address, self._caplog = client, client.tasks, address, caplog
+    def __init__(self, client, peer, caplog):
+        self.client, self.tasks, self._caplog = client, client.tasks, caplog
+        self._address, self.node = peer.address, peer.node
 
     def app(self, function):
         app = App(self._address, discover_peers=False)
@@ -62,8 +64,8 @@ class School:
 
     async def causes(self, function, **options):
         result = await self.app(function).check(**options)
-        assert not result.unchecked
-        return {each.cause: each.task_ids for each in result.unfit}
+        doubts = {f"perhaps {each.cause}": each.task_ids for each in result.unchecked}
+        return {each.cause: each.task_ids for each in result.unfit} | doubts
 
     def take_warnings(self):
         found = [each for each in self._caplog.messages if "no longer fits" in each]
@@ -77,7 +79,7 @@ async def school(serve, caplog):
         serve({"task.retry_base": "0ms"}) as peer,
         Client.connect(peer.address, discover_peers=False, timeout=TIMEOUT_S) as client,
     ):
-        yield (school := School(client, peer.address, caplog))
+        yield (school := School(client, peer, caplog))
     assert not school.take_warnings()
 
 
@@ -362,13 +364,69 @@ async def test_another_path_after_a_failure_is_no_change_but_a_later_change_is_f
     task_id = await school.start(flow)
     if flow is telling_of_a_child:
         await school.tasks.requeue(task_id)
-        assert await school.causes(flow) == {}
+        assert await school.causes(flow) == {f"perhaps {skips('step ' + repr('tell'))}": [task_id]}
         await school.work(flow)
     for message in ("ice", "air"):
         assert await school.causes(flow) == {}
         await school.say(flow, task_id, message)
     assert not school.take_warnings()
     assert [*(await school.causes(sequence())).values()] == [[task_id]]
+
+
+async def test_a_wait_that_began_after_a_failure_is_compared(school):
+    async def failing(_: None) -> None:
+        await shout.map("abandoned", ["a"])
+        raise Fail
+
+    await school.tasks.requeue(task_id := await school.start(failing))
+    assert await school.causes(mistyped_chat) == {
+        "perhaps NameError: name 'openning' is not defined": [task_id]
+    }
+    school.node.advance(1)
+    await school.work(sequence())
+    assert await school.causes(sequence()) == {}
+    await school.approve(chat, task_id)
+    [warning] = school.take_warnings()
+    assert "it skips the signal 'verdict'." in warning
+
+
+async def test_a_flow_may_skip_a_map_by_its_own_checkpoint(school):
+    async def flow(_: None) -> None:
+        if not current_job().previous_checkpoint:
+            await shout.map("m", ["a"])
+            await current_job().checkpoint(b"mapped")
+        await verdict.wait(timeout=DAY_S)
+
+    task_id = await school.start(flow)
+    assert await school.causes(flow) == {}
+    await school.approve(flow, task_id)
+    await school.result(task_id)
+
+
+async def test_a_stalled_branch_is_no_proof_of_a_change(school):
+    async def stalled(_: None) -> None:
+        await asyncio.gather(stop.wait(timeout=DAY_S), asyncio.sleep(DAY_S))
+
+    task_id = await school.start(sequence())
+    cause = skips("signal 'verdict'")
+    assert await school.causes(stalled) == {f"perhaps {cause}": [task_id]}
+
+
+async def test_a_patch_is_true_beside_a_wait_that_this_run_has_begun(school):
+    async def decide() -> bool:
+        await eventually(lambda: current_run.get().children.count)
+        await current_run.get().children.wait_for_requests()
+        await current_run.get().children.ended(set())  # as the wait's watch does
+        return await patched("p")
+
+    async def flow(_: None) -> bool:
+        stopping = asyncio.create_task(stop.wait(timeout=DAY_S))
+        try:
+            return await step("decide", decide)
+        finally:
+            stopping.cancel()
+
+    assert await school.result(await school.start(flow)) is True
 
 
 async def test_a_cancelled_and_requeued_flow_still_fits(school):
@@ -389,7 +447,7 @@ async def test_an_error_after_all_that_is_stored_may_be_the_flows_proper_outcome
 
     task_id = await school.start(refusing)
     await school.tasks.send_signal(task_id, "verdict", b'"good"')
-    assert await school.causes(refusing) == {}
+    assert await school.causes(refusing) == {"perhaps Fail: good": [task_id]}
     [cause] = await school.causes(with_argument)
     assert cause.startswith("UndecodableError")
 

@@ -28,7 +28,7 @@ def check_tasks(
 ) -> None:
     """Check that the unfinished flows fit new code; exit with 1 if any does not.
 
-    It runs no step and changes no task. Hooks and code outside steps do run.
+    It runs no step and changes no task. The module's setup, hooks and code outside steps do run.
     """
     from gaia_grpc.cli.workers.running import check_module
 

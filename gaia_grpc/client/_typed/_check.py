@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from operator import attrgetter
 
 from gaia.access.v1 import access_pb2
-from gaia.task.v1.task_pb2 import TASK_STATE_BLOCKED, Task
+from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.client._handlers._hooks import Hook
 from gaia_grpc.client._handlers._lifespan import Lifespan
@@ -61,7 +61,7 @@ class FlowCheck:
     unfit: list[FlowGroup] = field(default_factory=list)
     """The flows that no longer fit the code."""
     unchecked: list[FlowGroup] = field(default_factory=list)
-    """The flows that could not be replayed."""
+    """The flows that could not be replayed, or whose error or other path may be right."""
 
 
 async def check_flows(
@@ -140,9 +140,7 @@ class _Check:
                 return
             if flow.state in FINISHED:
                 return
-            open_count = sum(each.state not in FINISHED for each in children)
-            # Otherwise the children may be newer than the steps.
-            if (len(children), open_count) == (flow.child_count, flow.open_child_count):
+            if len(children) == flow.child_count:  # otherwise they may be newer than the steps
                 await self._replay(DryClaim(flow, children, self._read_payload))
                 break
         else:
@@ -167,20 +165,17 @@ class _Check:
             self._note(flow, f"its replay takes over {REPLAY_TIMEOUT_S:g} s", is_unfit=False)
         elif (error := run.result()) is None:
             if children.skipped:
-                self._note(flow, f"it skips {children.skipped[0]}, or makes a new call before it")
+                cause = f"it skips {children.skipped[0]}, or makes a new call before it"
+                self._note(flow, cause, is_unfit=children.is_certain)
         elif NO_CLUSTER in error_text(error):
             self._note(flow, "it calls the cluster outside a step", is_unfit=False)
-        elif isinstance(error, Release):
-            self._note(flow, _error_line(error), is_unfit=False)
-        elif (
-            # Any other error comes after all that is stored, and may be the flow's proper outcome.
-            children.skipped
-            or flow.state == TASK_STATE_BLOCKED
-            or error_type_of(error) in CHANGE_ERRORS
-        ):
-            self._note(flow, _error_line(error))
+        else:
+            # An error that follows all that is stored may be the flow's proper outcome.
+            is_early = children.is_certain and not isinstance(error, Release)
+            is_unfit = is_early or error_type_of(error) in CHANGE_ERRORS
+            self._note(flow, _error_line(error), is_unfit=is_unfit)
 
-    def _note(self, flow: Task, cause: str, *, is_unfit: bool = True) -> None:
+    def _note(self, flow: Task, cause: str, *, is_unfit: bool) -> None:
         key = is_unfit, flow.task_type, _without_ids(cause)
         if key not in self._groups and len(self._groups) >= MAX_CAUSES:
             cause = "other causes"

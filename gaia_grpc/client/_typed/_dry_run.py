@@ -30,9 +30,11 @@ class DryChildren(Children):
         super().__init__(claim)
         self._children, self._read_payload = children, read_payload
         self.skipped: list[str] = []
+        self.is_certain = False
 
-    def report_skipped(self, skipped: list[str]) -> None:
+    def report_skipped(self, skipped: list[str], *, is_certain: bool) -> None:
         self.skipped = skipped
+        self.is_certain = is_certain
 
     async def read(self, changed_since: object = None) -> list[Task]:
         return self._children

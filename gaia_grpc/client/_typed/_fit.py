@@ -6,6 +6,7 @@ an earlier run got further.
 
 from __future__ import annotations
 
+import math
 from contextlib import suppress
 
 from gaia.task.v1 import task_pb2
@@ -13,7 +14,6 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client._typed._children import WAIT_SUFFIXES, Children, group_of, is_given_up
 from gaia_grpc.client._typed._journal import Entry, Journal, Kind
 from gaia_grpc.client._typed._order import Order
-from gaia_grpc.client.task_results import FINISHED
 from gaia_grpc.common.task_parts import WAIT_TYPE, parse_wait
 from gaia_grpc.errors import GaiaError
 
@@ -41,36 +41,42 @@ class Fit:
 
     async def report_skipped(self, *, is_complete: bool) -> None:
         """`is_complete` says that the function has made all calls that it can make in this run."""
-        if self._children is None:
+        children = self._children
+        if children is None or self._journal.is_foreign:  # its own checkpoint may let it skip
             return
         with suppress(GaiaError):  # the outcome of the run matters more
-            entries, groups = self._order.skipped(is_complete=is_complete), {*self.groups.values()}
-            started = await self._started_children() if is_complete else []
+            compares_all = is_complete or children.is_dry
+            entries, groups = self._order.skipped(is_complete=compares_all), {*self.groups.values()}
+            started = await self._started_children() if compares_all else []
             unused = [each for each in started if group_of(each.idempotency_key) not in groups]
             if not entries and all(map(is_given_up, unused)):
                 return
-            flow = await self._children.read_flow()
-            if _follows_failure(flow):  # unchanged code may take another path than that attempt
+            flow = await children.read_flow()
+            if follows_failure := _follows_failure(flow):  # it may take another path
                 self._journal.expect_no_longer(entries)
-                return
-            if flow.last_error:  # such a path may have left children
-                unused = [each for each in _newer_than(groups, started) if _is_open(each)]
+            else:  # such a path may have left children
+                failed_ms = _last_failure_ms(flow)
+                unused = [each for each in unused if each.create_time.ToMilliseconds() > failed_ms]
             skipped = [
                 *map(_describe_entry, entries),
-                *(
-                    _describe_child(each.idempotency_key)
-                    for each in unused
-                    if not is_given_up(each)
-                ),
+                *(_describe_child(at.idempotency_key) for at in unused if not is_given_up(at)),
             ]
             if skipped:
-                self._children.report_skipped(list(dict.fromkeys(skipped)))
+                is_certain = not follows_failure and is_complete == compares_all
+                children.report_skipped(list(dict.fromkeys(skipped)), is_certain=is_certain)
 
     async def _started_children(self) -> list[task_pb2.Task]:
-        """Returns them in their order, without those that the function has not started."""
-        children = await self._children.in_order() if self._children else []
-        current = children[self._journal.discarded_children :]
-        return [each for each in current if _is_awaited(each)]
+        """Returns those that the function has started in earlier runs, the oldest first."""
+        children = await self._children.of_earlier_runs() if self._children else []
+        return list(filter(_is_awaited, children[self._journal.discarded_children :]))
+
+
+def _last_failure_ms(flow: task_pb2.Task) -> float:
+    """If that event has left the history, this returns a later time."""
+    events = [each for each in flow.history if each.kind in FAILURE_EVENTS]
+    if not events and flow.last_error:
+        events = flow.history[:1]
+    return events[-1].time.ToMilliseconds() if events else -math.inf
 
 
 def _follows_failure(flow: task_pb2.Task) -> bool:
@@ -98,10 +104,6 @@ def _is_awaited(child: task_pb2.Task) -> bool:
     if child.task_type != WAIT_TYPE or child.idempotency_key.endswith("//sleep"):
         return True
     return child.available_time.ToMilliseconds() - child.create_time.ToMilliseconds() > 1
-
-
-def _is_open(child: task_pb2.Task) -> bool:
-    return child.state not in FINISHED
 
 
 def _describe_entry(entry: Entry) -> str:
