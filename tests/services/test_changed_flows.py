@@ -1,13 +1,16 @@
 """The code of waiting flows changes: the worker's warning, `App.check` and `patched`."""
 
 import asyncio
+import math
 from collections import Counter
 
 import pytest
+from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.app import App, Mailbox, Signal, patched, step
 from gaia_grpc.client import JSON, Client, Fail, Pause, Retry, Worker, current_job
 from gaia_grpc.client._typed import _check, _order
+from gaia_grpc.client._typed._fit import _follows_failure, _last_failure_ms
 from gaia_grpc.client._typed._run import current_run
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
@@ -233,6 +236,7 @@ async def test_a_run_that_skips_a_stored_step_warns_once_and_continues(
         (["map a"], ["map b"], "map 'a'", True),
         (["step a", "map m"], ["step a"], "map 'm'", True),
         (["message -"], [], "mailbox 'inbox'", True),
+        (["message -", "step a"], ["step a"], "mailbox 'inbox'", True),
     ],
     ids=str,
 )
@@ -290,10 +294,14 @@ async def test_a_patch_is_false_beside_a_wait_that_the_flow_had_begun_before_it(
     def flow_with(has_patch):
         async def flow(_: None) -> list[bool]:
             waiting = asyncio.create_task(verdict.wait(timeout=DAY_S))
+            stopping = asyncio.create_task(stop.wait(timeout=DAY_S))
+            await asyncio.sleep(0)  # both waits begin
             await step("a", shout_text, "a")
             before = has_patch and await patched("before")
             await waiting
-            return [before, await patched("after"), await patched("before")]
+            values = [before, await patched("after"), await patched("before")]
+            stopping.cancel()
+            return values
 
         return flow
 
@@ -390,6 +398,26 @@ async def test_a_wait_that_began_after_a_failure_is_compared(school):
     assert "it skips the signal 'verdict'." in warning
 
 
+@pytest.mark.parametrize(
+    ("events", "last_error", "follows_failure", "failure_ms"),
+    [
+        ("ENQUEUED CLAIMED RELEASED CLAIMED", "", False, -math.inf),
+        ("ATTEMPT_FAILED CLAIMED RELEASED UNBLOCKED CLAIMED", "503", False, 0),
+        ("CLAIMED SESSION_LOST CLAIMED RELEASED CLAIMED", "lost", True, 1),  # a worker stopped
+        ("ATTEMPT_FAILED REQUEUED UNBLOCKED CLAIMED", "503", True, 1),  # with its failed children
+        ("RELEASED UNBLOCKED CLAIMED", "503", False, 0),
+        ("EXTENDED EXTENDED", "503", True, 0),
+    ],
+)
+def test_the_history_shows_the_last_failure_and_whether_a_wait_has_followed_it(
+    events, last_error, follows_failure, failure_ms
+):
+    flow = Task(last_error=last_error)
+    for at_ms, kind in enumerate(events.split()):
+        flow.history.add(kind=f"TASK_EVENT_KIND_{kind}").time.FromMilliseconds(at_ms)
+    assert (_follows_failure(flow), _last_failure_ms(flow)) == (follows_failure, failure_ms)
+
+
 async def test_a_flow_may_skip_a_map_by_its_own_checkpoint(school):
     async def flow(_: None) -> None:
         if not current_job().previous_checkpoint:
@@ -454,7 +482,10 @@ async def test_an_error_after_all_that_is_stored_may_be_the_flows_proper_outcome
 
 async def test_the_check_lists_the_flows_that_it_cannot_replay(school, monkeypatch):
     async def hanging(_: None) -> None:
-        await asyncio.Event().wait()
+        try:
+            await asyncio.Event().wait()
+        finally:
+            tries["ended"] += 1
 
     async def enqueueing(_: None) -> None:
         await shout.enqueue("again")
@@ -474,6 +505,7 @@ async def test_the_check_lists_the_flows_that_it_cannot_replay(school, monkeypat
         "Pause: the provider is busy",
         "its replay takes over 0.01 s",
     ]
+    await eventually(lambda: tries["ended"])
 
 
 async def test_a_flow_that_continues_while_it_is_read_is_read_again(school, monkeypatch):
@@ -496,6 +528,7 @@ async def test_the_check_has_a_filter_a_limit_progress_and_hooks(school, monkeyp
     async def by_id(_: None) -> None:
         raise KeyError(next(names))
 
+    await school.start(chat, "bye")  # a finished flow does not count towards the limit
     for _ in range(5):
         await school.start(chat)
     app, events, names = school.app(by_id), [], iter(["anna", "ben-1", "ben-2", "cem", "dora"])
@@ -522,6 +555,8 @@ async def test_the_check_has_a_filter_a_limit_progress_and_hooks(school, monkeyp
     assert (await app.check(task_type="other")).count == 0
     with pytest.raises(ConfigError, match="no flow shout; the flows are: flow, other"):
         await app.check(task_type="shout")
+    with pytest.raises(ConfigError, match="no flow to check"):
+        await App("127.0.0.1:1").check()
 
 
 async def test_patched_works_in_local_and_outside_a_task(caplog):

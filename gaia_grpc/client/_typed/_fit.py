@@ -11,7 +11,7 @@ from contextlib import suppress
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client._typed._children import WAIT_SUFFIXES, Children, group_of, is_given_up
+from gaia_grpc.client._typed._children import WAIT_SUFFIXES, Children, group_of
 from gaia_grpc.client._typed._journal import Entry, Journal, Kind
 from gaia_grpc.client._typed._order import Order
 from gaia_grpc.common.task_parts import WAIT_TYPE, parse_wait
@@ -49,7 +49,7 @@ class Fit:
             entries, groups = self._order.skipped(is_complete=compares_all), {*self.groups.values()}
             started = await self._started_children() if compares_all else []
             unused = [each for each in started if group_of(each.idempotency_key) not in groups]
-            if not entries and all(map(is_given_up, unused)):
+            if not entries and not unused:
                 return
             flow = await children.read_flow()
             if follows_failure := _follows_failure(flow):  # it may take another path
@@ -57,10 +57,8 @@ class Fit:
             else:  # such a path may have left children
                 failed_ms = _last_failure_ms(flow)
                 unused = [each for each in unused if each.create_time.ToMilliseconds() > failed_ms]
-            skipped = [
-                *map(_describe_entry, entries),
-                *(_describe_child(at.idempotency_key) for at in unused if not is_given_up(at)),
-            ]
+            skipped = [*map(_describe_entry, entries)]
+            skipped += [_describe_child(each.idempotency_key) for each in unused]
             if skipped:
                 is_certain = not follows_failure and is_complete == compares_all
                 children.report_skipped(list(dict.fromkeys(skipped)), is_certain=is_certain)
