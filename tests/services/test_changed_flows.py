@@ -27,10 +27,10 @@ class School:
 
     def __init__(self, client, peer, caplog):
         self.client, self.tasks, self._caplog = client, client.tasks, caplog
-        self._address, self.node = peer.address, peer.node
+        self.address, self.node = peer.address, peer.node
 
     def app(self, function):
-        app = App(self._address, discover_peers=False)
+        app = App(self.address, discover_peers=False)
         app.flow("flow")(function)
         app.task("shout")(shout_text)
         return app
@@ -556,7 +556,7 @@ async def test_the_check_has_a_filter_a_limit_progress_and_hooks(school, monkeyp
     with pytest.raises(ConfigError, match="no flow shout; the flows are: flow, other"):
         await app.check(task_type="shout")
     with pytest.raises(ConfigError, match="no flow to check"):
-        await App("127.0.0.1:1").check()
+        await App(school.address, discover_peers=False).check()
 
 
 async def test_patched_works_in_local_and_outside_a_task(caplog):
