@@ -7,8 +7,10 @@ import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 
 import pytest
+from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.http2.choice import TRANSPORTS
@@ -21,9 +23,11 @@ from gaia_grpc.testing._conformance._run import (
     FREEZE_BUSY,
     NO_ROUTE,
     OPTIONAL_FAULTS,
+    REFUSE_RESULT,
     SLOW_LINE,
     SLOW_UPLOAD,
 )
+from gaia_grpc.testing._conformance._work import BAD, Work
 from gaia_grpc.testing.process import PORT_SHARES
 from tests.e2e.support import report
 from tests.e2e.test_other_clients import EXAMPLES, ROOT, need
@@ -36,7 +40,7 @@ TIMEOUT_S = 900
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
 USUAL_FAULTS = FAULTS if IS_LONG else ["lose-responses", "freeze-follower"]
 """A peer's fault takes 20 s. These make a program retry its calls and leave a silent peer."""
-CHOSEN_FAULTS = [*USUAL_FAULTS, NO_ROUTE, AWKWARD_ERRORS]
+CHOSEN_FAULTS = [*USUAL_FAULTS, NO_ROUTE, AWKWARD_ERRORS, REFUSE_RESULT]
 NO_DEADLINES_OR_KEEPALIVE = {
     ", timeout=deadline_s": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
@@ -49,7 +53,11 @@ SPOILT = [
     ("rate", "sender", {"del batch.metrics[:]": "del batch.metrics[:]; time.sleep(2)"}),
     ("session", "worker", {"register_again=True": "", "stopping.set()  #": "pass  #"}),
     ("renewal", "worker", {"list(running)": "[]"}),
-    ("result", "worker", {'call("FailTask"': 'print("FailTask"'}),
+    (
+        "result",
+        "worker",
+        {'call("FailTask"': f'(print if task.payload == {BAD} else call)("FailTask"'},
+    ),
     ("errors", "worker", {"repr(error)[:1000]": '"failed"'}),
     ("stop", "worker", {'call("DeregisterSession"': 'print("DeregisterSession"'}),
 ]
@@ -62,6 +70,11 @@ BACKLOGGED = (
         "list(OPTIONS.items())": NO_DEADLINES_OR_KEEPALIVE["list(OPTIONS.items())"],
         "timeout=deadline_s": "timeout=deadline_s + sent.ByteSize() / 20_000",
     },
+)
+DROPS_REFUSED = (
+    "refusal",
+    "worker",
+    {"    except Exception as": "    except grpc.RpcError:\n        pass\n    except Exception as"},
 )
 SPOILT_SDK = {
     "token": ("connect(", "connect(credentials=shutil.copy(path, path + '.copy'), "),
@@ -159,7 +172,7 @@ def test_the_examples_and_the_sdk_need_only_a_balancer_and_a_slow_line(tmp_path)
     if IS_LONG:
         expected["worker", spoil(tmp_path / "impatient", *IMPATIENT[1:])] = ["patience"]
     named = [f"--{role}={command}" for role, command in expected]
-    faults = [*(FAULTS if IS_LONG else ["cut-follower"]), SLOW_LINE, AWKWARD_ERRORS]
+    faults = [*(FAULTS if IS_LONG else ["cut-follower"]), SLOW_LINE, AWKWARD_ERRORS, REFUSE_RESULT]
     done = run_conformance([*named, "--balanced"], TRANSPORTS[0], faults)
     assert done.stdout, done.stderr
     programs = json.loads(done.stdout)["programs"]
@@ -216,8 +229,29 @@ def test_a_worker_whose_deadlines_grow_with_its_results_fails_at_a_frozen_peer(t
     ]
 
 
+@pytest.mark.long
+@pytest.mark.timeout(TIMEOUT_S)
+def test_a_worker_that_drops_a_refused_result_fails_only_with_the_option(tmp_path):
+    drops = f"--worker={spoil(tmp_path / 'drops', *DROPS_REFUSED[1:])}"
+    done = run_conformance([drops], TRANSPORTS[0], [AWKWARD_ERRORS])
+    assert done.returncode == 0, done.stderr
+    done = run_conformance([drops, "--refuse-result"], TRANSPORTS[0], [AWKWARD_ERRORS])
+    assert done.returncode == 1, done.stderr
+    assert 'broke the rule "refusal": it did not call FailTask for a result' in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("event", "rules"), [("ATTEMPT_FAILED", []), ("CLAIM_EXPIRED", ["refusal"])]
+)
+def test_a_task_with_a_refused_result_must_fail_by_its_worker(tmp_path, event, rules):
+    task = task_pb2.Task(state="TASK_STATE_FAILED", history=[{"kind": f"TASK_EVENT_KIND_{event}"}])
+    worker = Program("worker", "true", "worker-1", tmp_path)
+    Work.check_refusal(SimpleNamespace(task=lambda _: task), worker, "task-1")
+    assert list(worker.broken) == rules
+
+
 def test_each_rule_has_a_spoilt_example_and_the_page_names_all(tmp_path):
-    examples = (*SPOILT, IMPATIENT, BACKLOGGED)
+    examples = (*SPOILT, IMPATIENT, BACKLOGGED, DROPS_REFUSED)
     rules = {rule for rule, *how in examples if spoil(tmp_path / rule, *how)}
     assert rules | set(SPOILT_SDK) == set(RULES)
     page = (ROOT / "docs/apps/conformance.md").read_text()

@@ -25,6 +25,7 @@ RULES = {
     "stop": "After SIGTERM, finish or release the running tasks, and call DeregisterSession.",
     "patience": "After DEADLINE_EXCEEDED, repeat the call with a longer deadline.",
     "errors": "Call FailTask whatever the error's text is, in valid UTF-8. Include the payload.",
+    "refusal": "If CompleteTask is refused, except with STALE_CLAIM, call FailTask.",
     "backlog": "Leave a silent peer within a fixed time, however many bytes wait for it.",
     "discovery": "At the start, learn the other peers from GetStatus, and fail over to them.",
     "token": "Use the file in GAIA_CREDENTIALS. After UNAUTHENTICATED, read it again and retry.",

@@ -34,6 +34,8 @@ PADDED = b"1".rjust(900_000, b"0")
 HEAVY = b"2000".rjust(600_000, b"0")
 """The same, of a task that runs until its worker's peer is frozen."""
 HEAVY_TASKS = 8
+OVERSIZED = b"1".rjust(1 << 20, b"0")
+"""The largest payload that a peer accepts. Its result is longer, so the peer refuses that."""
 ERROR_TEXTS = (
     b"proxy: <html>\r\n<head><title>502 Bad Gateway</title></head>\r\n",
     b"colours: \x1b[31merror\x1b[0m no such file",
@@ -183,7 +185,7 @@ class Work:
             expired = kinds.count(task_pb2.TASK_EVENT_KIND_CLAIM_EXPIRED)
             state = task_pb2.TaskState.Name(task.state).removeprefix("TASK_STATE_").lower()
             about = _about(task)
-            if task.payload in (BAD, LARGE, *ERROR_TEXTS):
+            if task.payload in (BAD, LARGE, OVERSIZED, *ERROR_TEXTS):
                 if state != "failed" or expired > 1:
                     worker.breaks("result", f"{about} was not ended by FailTask")
             elif state != "completed" and task.payload == LONG and expired:
@@ -199,6 +201,12 @@ class Work:
             worker.breaks("errors", f"{_about(task)} was not ended by FailTask")
         elif task.payload.partition(b":")[0].decode() not in task.last_error:
             worker.breaks("errors", f"{_about(task)} has the error {task.last_error[:60]!r}")
+
+    def check_refusal(self, worker: Program, task_id: str) -> None:
+        # The state can't tell: a dropped task fails too, when its claim expires.
+        kinds = [event.kind for event in self.task(task_id).history]
+        if task_pb2.TASK_EVENT_KIND_ATTEMPT_FAILED not in kinds:
+            worker.breaks("refusal", "it did not call FailTask for a result of over 1 MiB")
 
     def check_alerts(self, subscriber: Program) -> None:
         printed = [int(line[0]) for line in subscriber.lines()]

@@ -33,7 +33,8 @@ class TaskServiceStub(object):
     claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
     request_id.
-    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
+    is refused for another reason, such as its size, you must call FailTask.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -270,7 +271,8 @@ class TaskServiceServicer(object):
     claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
     request_id.
-    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
+    is refused for another reason, such as its size, you must call FailTask.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -822,7 +824,8 @@ class TaskService(object):
     claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
     request_id.
-    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
+    is refused for another reason, such as its size, you must call FailTask.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt

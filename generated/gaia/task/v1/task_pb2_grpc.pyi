@@ -34,7 +34,8 @@ class TaskServiceStub:
        claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
        request_id.
-    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
+       is refused for another reason, such as its size, you must call FailTask.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -213,7 +214,8 @@ class TaskServiceAsyncStub(TaskServiceStub):
        claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
        request_id.
-    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
+       is refused for another reason, such as its size, you must call FailTask.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -388,7 +390,8 @@ class TaskServiceServicer:
        claim_tokens of the running tasks. Stop the tasks in its ended_claim_tokens.
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
        request_id.
-    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task.
+    4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
+       is refused for another reason, such as its size, you must call FailTask.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
