@@ -211,9 +211,13 @@ class ClusterTable:
 
 def check_level(level: int) -> None:
     """Stops a peer that is too old for this level: it could not apply what others accept."""
-    invariant(
-        level <= FEATURE_LEVEL,
-        f"the cluster needs the feature level {level}; this version understands {FEATURE_LEVEL}",
+    invariant(level <= FEATURE_LEVEL, too_new_text(level))
+
+
+def too_new_text(level: int) -> str:
+    return (
+        f"the cluster needs the feature level {level}; this version understands {FEATURE_LEVEL}, "
+        "so use a newer version of GAIA"
     )
 
 

@@ -6,9 +6,10 @@ import hashlib
 
 from gaia.command.v1 import snapshot_pb2
 
-from gaia_grpc.errors import StorageDamagedError
+from gaia_grpc.errors import StorageDamagedError, StorageError
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from gaia_grpc.state.base.snapshot_codec import FORMAT, HEADER, MAX_RECORD_BYTES, TRAILER, tag_of
+from gaia_grpc.state.cluster import too_new_text
 from gaia_grpc.state.machine import StateMachine
 
 MAX_VARINT_BYTES = 4
@@ -35,7 +36,7 @@ class SnapshotDecoder:
         return self._machine
 
     def feed(self, data: bytes) -> None:
-        """Takes the next bytes, cut anywhere. Raises `StorageDamagedError`."""
+        """Takes the next bytes, cut anywhere. Damaged or too new ones raise `StorageError`."""
         buffer = self._buffer
         buffer += data
         start = 0
@@ -74,7 +75,7 @@ class SnapshotDecoder:
             raise damaged("a record that is no record")
         try:
             self._dispatch(tag[1], data[size[0] :])
-        except StorageDamagedError:
+        except StorageError:
             raise
         except Exception as error:
             # A table may raise any error for a record that no table wrote.
@@ -99,11 +100,10 @@ class SnapshotDecoder:
     def _header(self, header: snapshot_pb2.SnapshotHeader) -> None:
         if header.format != FORMAT:
             raise damaged(f"its format is {header.format}; this version reads {FORMAT}")
-        if not FIRST_LEVEL <= header.feature_level <= FEATURE_LEVEL:
-            raise damaged(
-                f"its cluster has the feature level {header.feature_level}; "
-                f"this version understands {FEATURE_LEVEL}"
-            )
+        if header.feature_level > FEATURE_LEVEL:
+            raise StorageError(too_new_text(header.feature_level))
+        if header.feature_level < FIRST_LEVEL:
+            raise damaged(f"its feature level is {header.feature_level}")
         if len(header.state_hash) != self._digest.digest_size:
             raise damaged("it has no chain hash")
         self._machine.restore_header(header)

@@ -13,7 +13,6 @@ from google.protobuf.message import Message
 from gaia_grpc.common.wire import varint
 from gaia_grpc.errors import InvariantError, StorageDamagedError
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.base.snapshot_codec import FORMAT, MAX_RECORD_BYTES, frame, tag_of
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
@@ -121,7 +120,6 @@ NONSENSE: dict[str, list[tuple[str, Message]]] = {
     "two headers": [("header", header()), ("header", header())],
     "another format": [("header", header(format=FORMAT + 1))],
     "no level": [("header", snapshot_pb2.SnapshotHeader(format=FORMAT, state_hash=bytes(32)))],
-    "a level to come": [("header", header(feature_level=FEATURE_LEVEL + 1))],
     "a short hash": [("header", snapshot_pb2.SnapshotHeader(format=FORMAT, feature_level=1))],
     "an unknown setting": [
         ("header", header(settings=[{"name": "no.such", "value": "1"}])),
