@@ -25,6 +25,7 @@ from gaia_grpc.client import Worker
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing import Cluster, peer_environment
 from gaia_grpc.testing._conformance._run import FAULTS, NO_ROUTE, OPTIONAL_FAULTS
+from gaia_grpc.testing.process import free_ports
 from tests.compat.interface import program_of, unpack
 from tests.e2e.test_conformance import TIMEOUT_S, run_conformance
 from tests.support.forked_commands import gaia_program
@@ -35,6 +36,7 @@ from tests.support.patience import PATIENCE_S
 PACKAGE, EXAMPLES = ROOT / "js/node", ROOT / "examples/node-package"
 PAGE = (ROOT / "docs/workers/node.md").read_text(encoding="utf-8")
 BLOCKS = FENCED.findall(PAGE)
+[(_, WEB_SERVER)] = FENCED.findall((ROOT / "docs/reference/node.md").read_text(encoding="utf-8"))
 APPROVER = """
 import { connect } from "gaia-node";
 
@@ -137,6 +139,7 @@ def build_app(tmp_path_factory):
     shown = [code for language, code in BLOCKS if language == "ts"]
     programs = dict(zip(("count", "caller", "alerts"), shown, strict=True))
     programs |= {"approver": APPROVER, "stubborn": STUBBORN, "blocker": BLOCKER, "chatter": CHATTER}
+    programs["web"] = WEB_SERVER.replace("3000", "Number(process.env.PORT)")
     for name, code in programs.items():
         (folder / f"{name}.ts").write_text(code, encoding="utf-8")
     for file in (*EXAMPLES.glob("*.js"), *PACKAGE.glob("test/*.ts")):
@@ -271,6 +274,20 @@ async def test_the_examples_of_the_page(app, cluster1):
                 break
         assert line.result().startswith(b"ben-")
         assert line.result().endswith(b" ALERT_CHANGE_OPENED\n")
+
+
+async def test_the_web_server_of_the_reference_ends_at_a_signal(app, cluster1):
+    [port] = free_ports(1)
+    web = running(app / "web.js", GAIA_CLUSTER=cluster1.addresses[0], PORT=str(port))
+    async with web as server, cluster1.client() as client:
+        task = await client.tasks.enqueue("greet", b"")
+        assert await client.tasks.result(task) == b'"hello"'
+        reader, writer = await asyncio.open_connection("127.0.0.1", port)
+        writer.write(b"GET / HTTP/1.0\r\n\r\n")
+        assert (await reader.read()).endswith(b"ok")
+        writer.close()
+        server.terminate()
+        assert await server.wait() == 0
 
 
 async def test_a_second_signal_releases_the_tasks_and_the_program_goes_on(app, cluster1):

@@ -1,0 +1,279 @@
+// The package within other programs: their signals, secrets, timers and name lookups.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { describe, it, type TestContext } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import { Code, ConnectError, type HandlerContext } from "@connectrpc/connect";
+import { connect } from "gaia-node";
+import { AlertService } from "./gen/gaia/alert/v1/alert_pb.js";
+import { ClusterService } from "./gen/gaia/cluster/v1/cluster_pb.js";
+import { SessionService } from "./gen/gaia/session/v1/session_pb.js";
+import { TaskService } from "./gen/gaia/task/v1/task_pb.js";
+import { ignore, startFake, startProgram, until } from "./support.js";
+
+/** Far more than any of these tests takes on a busy machine. */
+const PATIENT = { concurrency: true, timeout: 120_000 };
+const CREDENTIALS = '{"token": "dummy"}';
+const enqueued = () => ({ task: { taskId: "t-1" } });
+
+async function outputOf(test: TestContext, code: string): Promise<string> {
+  const program = startProgram(test, code);
+  assert.deepEqual(await program.exited, [0, null], program.output);
+  return program.output;
+}
+
+describe("name lookups", PATIENT, () => {
+  it("remember a slow failure of an advertised name", async (test) => {
+    let tries = 0;
+    const peers = [{ clientAddress: "advertised.invalid:1" }];
+    const getStatus = () => ({ clusterId: "c-1", writable: true, peers });
+    const enqueueTask = () => {
+      if (++tries > 5) return enqueued();
+      throw new ConnectError("no quorum", Code.Unavailable);
+    };
+    const cluster = await startFake(test, (router) =>
+      router.service(ClusterService, { getStatus }).service(TaskService, { enqueueTask }),
+    );
+    const output = await outputOf(
+      test,
+      `import dns from "node:dns";
+      dns.lookup = (host, _, done) => {
+        console.log("looks up", host);
+        setTimeout(done, 1100, new Error("timed out"));
+      };
+      await connect({ cluster: "${cluster}", discoverPeers: true }).enqueue("mail");`,
+    );
+    assert.deepEqual(output.match(/looks up .*/g), ["looks up advertised.invalid"]);
+  });
+
+  it("run one at a time for a given name, and forget its failure", async (test) => {
+    const cluster = await startFake(test, (router) =>
+      router.service(TaskService, { enqueueTask: enqueued }),
+    );
+    const output = await outputOf(
+      test,
+      `import dns from "node:dns";
+      const enqueue = () => connect({ cluster: "${cluster.replace("127.0.0.1", "given.invalid")}" })
+        .enqueue("mail", 1, { signal: AbortSignal.timeout(29_000) });
+      let isBack = false;
+      dns.lookup = (_, __, done) => {
+        if (isBack) return setImmediate(done, null, [{ address: "127.0.0.1", family: 4 }]);
+        console.log("slow lookup");
+        setTimeout(() => {
+          isBack = true;
+          done(new Error("timed out"));
+        }, 1100);
+      };
+      await Promise.all([enqueue(), enqueue()]);`,
+    );
+    assert.deepEqual(output.match(/slow lookup/g), ["slow lookup"]);
+  });
+});
+
+describe("a client whose other calls succeed", PATIENT, () => {
+  /** Returns a client that gets 10 kB of responses each second. Its first stream falls silent. */
+  async function connectBusy(test: TestContext) {
+    const tries = { stream: 0, write: 0 };
+    const subscribeAlerts = async function* (_: unknown, context: HandlerContext) {
+      yield ++tries.stream > 1 ? { event: { alert: { studentId: "ben" } } } : {};
+      await ignore(context);
+    };
+    const enqueueTask = () => {
+      tries.write += 1;
+      return sleep(6000, enqueued());
+    };
+    const getTask = () => ({ task: { payload: Buffer.from(randomUUID().repeat(60)) } });
+    const cluster = await startFake(test, (router) =>
+      router
+        .service(AlertService, { subscribeAlerts })
+        .service(TaskService, { enqueueTask, getTask }),
+    );
+    const client = connect({ cluster, log() {} });
+    const timer = setInterval(() => client.task("t-1").status(), 200);
+    test.after(() => clearInterval(timer));
+    return { client, tries };
+  }
+
+  it("repeats a silent stream", async (test) => {
+    const { client } = await connectBusy(test);
+    const alerts = client.alerts({ signal: test.signal });
+    assert.equal((await alerts.next()).value.alert.studentId, "ben");
+    await alerts.return?.();
+  });
+
+  it("waits for a slow write", async (test) => {
+    const { client, tries } = await connectBusy(test);
+    await client.enqueue("mail");
+    assert.equal(tries.write, 1);
+  });
+
+  it("repeats a silent claim", async (test) => {
+    let claims = 0;
+    const task = { taskId: "t-1", taskType: "mail", claimToken: 1n };
+    const registerSession = () => ({ session: { sessionId: "s-1" }, heartbeatIntervalMs: 60_000n });
+    const heartbeat = () => ({ session: { claimedTasks: 1 } });
+    const cluster = await startFake(test, (router) =>
+      router.service(SessionService, { registerSession, heartbeat }).service(TaskService, {
+        claimTasks: (_, context) => (++claims === 1 ? { tasks: [task] } : ignore(context)),
+        extendClaim: () => ({}),
+      }),
+    );
+    startProgram(
+      test,
+      `const mail = (job) => new Promise(() => setInterval(() => job.progress(Math.random()), 200));
+      await connect({ cluster: "${cluster}" }).serve({ mail }, { concurrency: 2 });`,
+    );
+    await until(() => claims > 2 || test.signal.aborted);
+    assert.ok(claims > 2);
+  });
+});
+
+describe("credentials", PATIENT, () => {
+  it("are read only once from a named pipe, also by the thread", async (test) => {
+    const pipe = randomUUID();
+    execFileSync("mkfifo", [pipe]);
+    const cluster = await startFake(test, () => {});
+    // The fake speaks no TLS, so the thread warns if it gets as far as its heartbeats.
+    const output = outputOf(
+      test,
+      `import { Pulse } from "./node_modules/gaia-node/dist/pulse.js";
+      import { readSettings } from "./node_modules/gaia-node/dist/settings.js";
+      const log = (message) => (console.log(message), process.exit());
+      const pulse = new Pulse(readSettings({ cluster: "${cluster}", credentials: "${pipe}", log }));
+      const state = { request: new Uint8Array(), isBeat: true, lateMs: 0, intervalMs: 50 };
+      setInterval(() => pulse.update(state), 1100);`,
+    );
+    await writeFile(pipe, CREDENTIALS);
+    assert.match(await output, /heartbeats in a row: .*SSL/);
+  });
+
+  it("can be named by a URL", () => {
+    const credentials = pathToFileURL(`${randomUUID()} .json`);
+    writeFileSync(credentials, "{}");
+    assert.throws(() => connect({ credentials }), / \.json is not a credentials file/);
+    writeFileSync(credentials, CREDENTIALS);
+    connect({ credentials });
+  });
+});
+
+describe("stop signals", PATIENT, () => {
+  /** Runs two idle workers, which get SIGTERM at once. */
+  const serveWith = (test: TestContext, listener: string) =>
+    startProgram(
+      test,
+      `const raise = (name) => process.kill(process.pid, name);
+      const served = [1, 2].map(() => connect().serve({ "${randomUUID()}"() {} }));
+      ${listener};
+      raise("SIGTERM");
+      await Promise.all(served);
+      setTimeout(() => console.log("cleaned up"), 200);`,
+    );
+
+  it("end the process once a host such as NestJS has raised its signal again", async (test) => {
+    const program = serveWith(
+      test,
+      `process.on("SIGTERM", function shutDown(name) {
+        setImmediate(() => (process.off(name, shutDown), raise(name)));
+      })`,
+    );
+    assert.deepEqual(await program.exited, [null, "SIGTERM"]);
+  });
+
+  const others = {
+    "a once listener and a repetition":
+      'process.once("SIGTERM", () => setImmediate(raise, "SIGTERM"))',
+    "a host of another signal": 'process.on("SIGTERM", () => setImmediate(raise, "SIGINT"))',
+  };
+  for (const [name, listener] of Object.entries(others)) {
+    it(`let the code after serve run, with ${name}`, async (test) => {
+      const program = serveWith(test, listener);
+      assert.deepEqual(await program.exited, [0, null]);
+      assert.match(program.output, /cleaned up/);
+    });
+  }
+});
+
+describe("the filter of alerts", PATIENT, () => {
+  async function firstAlert(test: TestContext, options: object) {
+    const subscribeAlerts = async function* () {
+      yield { event: { alert: { studentId: "ben" } } };
+    };
+    const cluster = await startFake(test, (router) =>
+      router.service(AlertService, { subscribeAlerts }),
+    );
+    for await (const { alert } of connect({ cluster, log() {} }).alerts(options)) return alert;
+  }
+
+  it("refuses a misspelt field", async (test) => {
+    const meant = { classroom: "classroomId", StudentID: "studentId", min_sev: "minSeverity" };
+    for (const [key, field] of Object.entries({ ...meant, kinds: "kind" })) {
+      const message = `alerts has no option "${key}"; did you mean ${field}?`;
+      await assert.rejects(firstAlert(test, { [key]: "5b" }), { name: "TypeError", message });
+    }
+  });
+
+  it("ignores a similar name beside the right one, and a short name", async (test) => {
+    const options = { classroomId: "5b", className: "Class 5b", time: 1 };
+    assert.equal((await firstAlert(test, options))?.studentId, "ben");
+  });
+});
+
+describe("a worker", PATIENT, () => {
+  it("keeps the real timers if a test fakes them after require", async (test) => {
+    const output = await outputOf(
+      test,
+      `import { createRequire } from "node:module";
+      import { mock } from "node:test";
+      const gaia = createRequire(process.cwd() + "/")("gaia-node").connect();
+      mock.timers.enable({ apis: ["setTimeout"] });
+      const [type, stop] = ["${randomUUID()}", new AbortController()];
+      const served = gaia.serve({ [type]: (job) => (job.write("hello"), "greeted") }, stop);
+      console.log(await (await gaia.enqueue(type)).result());
+      stop.abort();
+      await served;`,
+    );
+    assert.match(output, /^greeted$/m);
+  });
+
+  for (const [options, threads] of Object.entries({ "{}": 1, "{ heartbeatThread: false }": 0 })) {
+    it(`has ${threads} threads with the options ${options}`, async (test) => {
+      const output = await outputOf(
+        test,
+        `let threads = 0;
+        process.on("worker", () => (threads += 1));
+        const [gaia, type, stop] = [connect(), "${randomUUID()}", new AbortController()];
+        const served = gaia.serve({ [type]() {} }, { ...${options}, signal: stop.signal });
+        await (await gaia.enqueue(type)).result();
+        stop.abort();
+        await served;
+        console.log("threads:", threads);`,
+      );
+      assert.match(output, new RegExp(`^threads: ${threads}$`, "m"));
+      assert.doesNotMatch(output, /ignores/);
+    });
+  }
+
+  it("warns once five heartbeats of its thread have failed in a row", async (test) => {
+    const heartbeat = () => {
+      throw new ConnectError("no quorum", Code.Unavailable);
+    };
+    const cluster = await startFake(test, (router) =>
+      router.service(SessionService, { heartbeat }),
+    );
+    const output = await outputOf(
+      test,
+      `import { Pulse } from "./node_modules/gaia-node/dist/pulse.js";
+      import { readSettings } from "./node_modules/gaia-node/dist/settings.js";
+      const log = (message) => (console.log(message), process.exit());
+      const pulse = new Pulse(readSettings({ cluster: "${cluster}", log }));
+      pulse.update({ request: new Uint8Array(), isBeat: true, lateMs: 0, intervalMs: 200 });
+      setInterval(() => {}, 1000);`,
+    );
+    assert.match(output, /may lose its claim, as a thread has failed: 5 heartbeats in a row/);
+  });
+});
