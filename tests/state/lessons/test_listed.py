@@ -3,6 +3,8 @@
 import pytest
 
 from gaia_grpc.state.lessons import table
+from gaia_grpc.state.lessons.queries import _unanswered
+from gaia_grpc.state.lessons.row import Row, RowAlert
 from tests.state.alerts.answering import (
     HIGH,
     LOW,
@@ -320,3 +322,31 @@ def test_only_from_level_30_on_a_rise_adds_an_alert_that_the_record_lacks(
         lesson = with_low_alert(level=level)
     answer(lesson, "xxxxx")
     assert (severity(lesson), len(lesson.alerts()), len(row(lesson).alerts)) == (HIGH, 1, count)
+
+
+@pytest.mark.parametrize(("minutes", "is_answered"), [(4, True), (6, False)])
+def test_no_need_answers_the_recent_listings_too(minutes, is_answered):
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    recover(lesson)
+    answer(lesson, "oooox" * 4 * minutes, every_s=3)
+    answer(lesson, "xxxxx")
+    no_need(lesson)
+    ana = end(lesson)
+    assert [each.unanswered for each in ana.alerts if each.stuck] == [not is_answered, False]
+    assert ana.not_reached != is_answered
+
+
+def test_no_need_does_not_answer_a_later_listing():
+    lesson = with_low_alert()
+    answer(lesson, "xxxxx")
+    no_need(lesson)
+    answer(lesson, "xxxxx")
+    assert [each.unanswered for each in end(lesson).alerts if each.stuck] == [False, True]
+
+
+@pytest.mark.parametrize("closes_request", [True, False])
+def test_no_need_keeps_a_request_for_help_and_a_listing_apart(closes_request):
+    ended = RowAlert(1, 1_000, HIGH, asked=not closes_request, end_ms=2_000)
+    closed = RowAlert(2, 1_000, HIGH, asked=closes_request, end_ms=3_000, closed_by_teacher=True)
+    assert _unanswered(Row(1_000, 3_000, alerts=[ended, closed])) == [ended]
