@@ -545,6 +545,78 @@ async def test_a_student_who_only_looks_at_a_question_gets_a_cue(page):
     assert await shown(signed_out, ended={"endMs": NOW_MS}) == ["no work", None]
 
 
+RESUME = """async ([led, state, now]) => {
+    const { h, render } = await import("/static/vendor/preact.mjs");
+    const { useSet } = await import("/static/sets/data.js");
+    const { standingsOf } = await import("/static/sets/presence.js");
+    const set = { setId: crypto.randomUUID(), state: "SET_STATE_OPEN", questionIds: ["a"] };
+    const ana = { state, question_id: "a", writing: [], since_ms: now - 420000 };
+    const into = document.createElement("div");
+    let clock = now - 400000;
+    const tell = await new Promise((subscribed) => {
+        const socket = { now: () => clock, subscribe: (_, listener) => subscribed(listener) };
+        render(h(() => useSet(socket, "5b") && null), into);
+    });
+    tell({ type: "snapshot", sets: [{ ...set, ...led }] });
+    for (clock of [now - 60000, now]) tell({ type: "update", sets: [set] });
+    render(null, into);
+    const found = { sets: new Map([[set.setId, set]]), join: {}, presence: { ana } };
+    return (now - standingsOf(found, () => new Map())("ana").sinceMs) / 60000;
+}"""
+
+
+@pytest.mark.parametrize(
+    ("led", "state", "minutes"),
+    [
+        ({"paused": True}, "online", 1),
+        ({"pacedQuestionId": "a"}, "online", 1),
+        ({"paused": True}, "offline", 7),
+        ({}, "online", 7),
+    ],
+)
+async def test_the_time_at_a_question_counts_from_the_end_of_a_pause(page, led, state, minutes):
+    assert await page.evaluate(RESUME, [led, state, NOW_MS]) == minutes
+
+
+VISIT = """async ([before, after, now]) => {
+    const { readStudents } = await import("/static/board/students.js");
+    const { going } = await import("/static/board/data.js");
+    const { go, note, sendNote } = await import("/static/board/visits.js");
+    const ana = (alerts, at) => {
+        const records = {
+            aggregates: new Map(), lessons: {}, visits: {}, alerts: new Map([["ana", alerts]]),
+        };
+        const own = { me: "kim", away: new Map(), going: going.value, sending: new Map() };
+        return readStudents(["ana"], records, own, at)[0];
+    };
+    const sent = [];
+    const socket = { act: async (request) => (sent.push(request), {}) };
+    go(socket, ana(before, now));
+    note(socket, ana(after, now + 120000), "guidance");
+    await sendNote(socket);
+    return sent.filter((each) => each.do === "intervene").map((each) => each.alert_id);
+}"""
+LATER_LISTING = {"listedAtMs": str(NOW_MS + MINUTE_MS)}
+ACKNOWLEDGED = {"muted_ms": 5 * MINUTE_MS, "state": "ALERT_STATE_ACKNOWLEDGED"}
+TAKEN_REQUEST = alert("HIGH", alertId="request", pattern="asked_for_help", **ACKNOWLEDGED)
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "named"),
+    [
+        ([alert("HIGH")], [], "alert-1"),
+        ([alert("HIGH")], [alert("HIGH", **ACKNOWLEDGED, **LATER_LISTING)], "alert-1"),
+        ([REQUEST | {"alertId": "request"}, alert("HIGH")], [TAKEN_REQUEST], "alert-1"),
+        ([REQUEST | {"alertId": "request"}], [TAKEN_REQUEST], "request"),
+        ([alert("HIGH")], [alert("HIGH", alertId="alert-2", **LATER_LISTING)], ""),
+        ([alert("LOW")], [], ""),
+    ],
+    ids=["ended", "risen again", "with a request", "request alone", "listed again", "in passing"],
+)
+async def test_a_note_names_the_alert_that_the_teacher_came_for(page, before, after, named):
+    assert await page.evaluate(VISIT, [before, after, NOW_MS]) == [named]
+
+
 async def test_the_summary_tells_a_students_times_once_and_in_order(page):
     script = """async ([alerts, now]) => {
         const { render } = await import("/static/vendor/preact.mjs");

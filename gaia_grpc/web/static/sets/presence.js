@@ -3,7 +3,7 @@ import { icon } from "../board/draw.js";
 import { html } from "../html.js";
 import { entryOf } from "../stored.js";
 import { sets as words } from "../words.js";
-import { isCourse, OPEN } from "./data.js";
+import { isCourse, isLed, ledUntil, OPEN } from "./data.js";
 import { placeOf } from "./progress.js";
 
 /** @import { Found, Presence, QuestionSet, Standing, TriesOf } from "./types.js" */
@@ -62,8 +62,10 @@ export function standingsOf(found, tries, set) {
     const hasAll = hasBegun && left.every((each) => ended.includes(each));
     const isDone = state !== "out" && hasAll && !typed.length;
     const shown = open.find((each) => each.setId === place?.setId);
-    const isLed = Boolean(shown?.paused || shown?.pacedQuestionId);
-    return { state, place, writing: typed, hasBegun, hasAll, isDone, isLed, sinceMs: since_ms };
+    // A pause is no time at a question.
+    const resumedMs = state === "online" && shown ? (ledUntil.get(shown.setId) ?? 0) : 0;
+    const sinceMs = Math.max(since_ms, resumedMs);
+    return { state, place, writing: typed, hasBegun, hasAll, isDone, isLed: isLed(shown), sinceMs };
   };
 }
 
