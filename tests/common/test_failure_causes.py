@@ -316,3 +316,17 @@ async def test_pydantics_errors_differ_by_a_validators_message_and_not_by_a_key(
     keys = [invalid_marks(by_student={name: "x"}) for name in NAMES]
     messages = [invalid_marks(problem=each) for each in ("no rubric", "no essay")]
     assert [each.count for each in await groups_of(*keys, *messages)] == [5, 1, 1]
+
+
+@pytest.mark.parametrize(
+    ("errors", "example"),
+    [
+        ([f"no {name!r}" for name in (*NAMES[:4], "URL", "URL", "URL", "ben")], "no 'URL'"),
+        ([f"page {page} is empty" for page in "78889"], "page 8 is empty"),
+        (["1 of 'a'", "2 of 'a'", "3 of 'a'", *[f"4 of {name!r}" for name in "bbcde"]], "4 of 'b'"),
+    ],
+)
+async def test_the_example_of_a_group_is_its_most_frequent_error(errors, example):
+    [group] = await groups_of(*map(failed, errors))
+    shown = errors[int(group.task_id.removeprefix("t-")) - 1]
+    assert (group.fields()["example"], shown, group.is_uniform) == (example, example, False)

@@ -17,7 +17,7 @@ from gaia_grpc.client.task_specs import new_task
 from tests.support.failed_flow import fail_flow
 from tests.support.served_peer import eventually
 from tests.support.waiting_flow import start_waiting_flow
-from tests.web.browser import check_access, use_sources, visit
+from tests.web.browser import check_access, set_look, use_sources, visit
 from tests.web.conftest import Site
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
@@ -100,6 +100,8 @@ async def test_failures_of_one_kind_are_tried_again_together(site: Site) -> None
         await expect(page.locator(".why li")).to_have_text(
             ["2 page … is emptyFor example: page 3 is emptyTry 2 again", f"1 {wicked}Try 1 again"]
         )
+        await set_look(page, 320, "light")
+        assert await page.evaluate("document.documentElement.scrollWidth") == 320
         await check_access(page, also_wide=True)
         await page.get_by_role("link", name="page … is empty").click()
         await expect(page.locator(".error")).to_have_text(["page 4 is empty", "page 3 is empty"])
