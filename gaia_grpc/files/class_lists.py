@@ -28,6 +28,10 @@ _KEYS: Final = {column: [*map(name_key, names)] for column, names in NAME_COLUMN
 _FAMILY_COLUMNS: Final = {"familyName", "Last Name", "secondFamilyName"}
 _MAILBOX: Final = re.compile(r"<[^<>@]*+@[^<>]*+>")
 _NO_NAME: Final = re.compile(r"\A#|:|\d{4}-")
+_SEPARATOR_HINT: Final = re.compile(r'\A"?sep=.*', re.IGNORECASE)
+"""A first line that some programs write for Excel."""
+_CANVAS_MARK: Final = re.compile(r"Points Possible|SIS (?:User|Login) ID")
+_CANVAS_ROWS: Final = ("Points Possible", "Test Student")
 _SUFFIXES: Final = ("jr", "sr", "ii", "iii", "iv")
 _NO_ANSWER: Final = Answer()
 
@@ -55,7 +59,7 @@ def read_class_list(name: str, data: bytes, answer: Answer = _NO_ANSWER) -> Clas
             text = "\n".join("\t".join(map(_plain, cells)) for _, cells in grid.rows)
         else:
             text, note = grids.text_of(source)
-            text = _with_tabs(text)
+            text = _with_tabs(_SEPARATOR_HINT.sub("", text))
             grid = grids.text_grid(text, source.name, _score)
             grid = grid if _score(grid.rows) else _as_list(text, grid, answer)
             grid.note = note
@@ -63,11 +67,14 @@ def read_class_list(name: str, data: bytes, answer: Answer = _NO_ANSWER) -> Clas
         raise grids.refusal("too_many_students", f"it has more than {grids.MAX_ROWS:,} lines")
     texts, question = (_under_header if _score(grid.rows) else _without_header)(grid, answer)
     found = ClassList(note=grid.note, question=question and replace(question, text=text))
+    # In any other list, a teacher may want a test student.
+    not_students = _CANVAS_ROWS if _CANVAS_MARK.search(text) else ()
     for line, cells in grid.rows:
         if line in texts:
             text = _cleaned(texts[line])
             is_sum = text.lower().rstrip(" 0123456789") in grids.SUMS and line == grid.rows[-1][0]
-            if any(map(str.isalnum, text)) and not is_sum and not _NO_NAME.search(text):
+            is_other = is_sum or text in not_students or _NO_NAME.search(text)
+            if any(map(str.isalnum, text)) and not is_other:
                 found.names.append(text)
             else:
                 found.left_out.append(shorten(" ".join(filter(None, cells))))

@@ -224,3 +224,44 @@ def test_a_saved_list_has_the_same_question_as_its_text_and_the_answer_picks_col
         if not saved.file_name.endswith(".zip"):
             text = read_class_list(saved.file_name, saved.content).question.text
             assert read_class_list("", text.encode(), answer).names == BOTH, saved.form
+
+
+@pytest.mark.parametrize("title", ["Class 5b\t", "Klasse 5b;", "Year 7 Maths,"])
+def test_a_title_above_two_columns_keeps_the_given_names(title):
+    text = "\n".join([title, *(each.replace(" ", title[-1]) for each in BOTH)])
+    assert read_class_list("", text.encode(), Answer(header=True)).names == BOTH
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Pupil name;\nLena Müller;Smith\nBo Chen;Jones",
+        "Pupils 5b;\nLena Müller;Smith\nBo Chen;Jones",
+        ";Teacher\nLena Müller;Smith\nBo Chen;Jones",
+        "Teacher;\nSmith;Lena Müller\nJones;Bo Chen",
+        "Teacher 1;Who\nSmith;Lena Müller\nJones;Bo Chen",
+    ],
+)
+def test_a_heading_that_is_no_title_keeps_a_column_out_of_the_names(text):
+    assert read_class_list("", text.encode(), Answer(header=True)).names == BOTH
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "sep=,\nLena Müller\nBo Chen",
+        "sep=,\r\nLena,Müller\r\nBo,Chen",
+        '\ufeff"SEP=;"\nLena;Müller\nBo;Chen',
+        'Student,ID,Quiz\n    Points Possible,,10\n"Müller, Lena",1,7\n"Chen, Bo",2,8\n'
+        '"Student, Test",3,',
+        "Student,ID,SIS User ID\nLena Müller,1,a\nBo Chen,2,b\nTest Student,3,",
+        "Points Possible\nLena Müller\nBo Chen\nTest Student",
+    ],
+)
+def test_the_extra_rows_of_an_export_are_no_students(text):
+    found = read_class_list("", text.encode())
+    assert (found.names, found.question) == (BOTH, None)
+
+
+def test_a_typed_test_student_stays():
+    assert read_class_list("", b"Bo Chen\nTest Student").names == ["Bo Chen", "Test Student"]
