@@ -6,7 +6,6 @@ import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { describe, it, type TestContext } from "node:test";
-import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { Code, ConnectError, type HandlerContext } from "@connectrpc/connect";
 import { connect } from "gaia-node";
@@ -78,16 +77,21 @@ describe("name lookups", PATIENT, () => {
 describe("a client whose other calls succeed", PATIENT, () => {
   /** Returns a client that gets 10 kB of responses each second. Its first stream falls silent. */
   async function connectBusy(test: TestContext) {
-    const tries = { stream: 0, write: 0 };
+    const tries = { stream: 0, write: 0, read: 0 };
     const subscribeAlerts = async function* (_: unknown, context: HandlerContext) {
       yield ++tries.stream > 1 ? { event: { alert: { studentId: "ben" } } } : {};
       await ignore(context);
     };
-    const enqueueTask = () => {
+    // The reads measure the write's 7 s, since they slow down with the watchdog on a busy machine.
+    const enqueueTask = async () => {
       tries.write += 1;
-      return sleep(6000, enqueued());
+      await until(() => tries.read > 35 || test.signal.aborted);
+      return enqueued();
     };
-    const getTask = () => ({ task: { payload: Buffer.from(randomUUID().repeat(60)) } });
+    const getTask = () => {
+      tries.read += 1;
+      return { task: { payload: Buffer.from(randomUUID().repeat(60)) } };
+    };
     const cluster = await startFake(test, (router) =>
       router
         .service(AlertService, { subscribeAlerts })
