@@ -239,7 +239,7 @@ def test_a_title_above_two_columns_keeps_the_given_names(title):
         "Pupils 5b;\nLena Müller;Smith\nBo Chen;Jones",
         ";Teacher\nLena Müller;Smith\nBo Chen;Jones",
         "Teacher;\nSmith;Lena Müller\nJones;Bo Chen",
-        "Teacher 1;Who\nSmith;Lena Müller\nJones;Bo Chen",
+        "Teacher 1;Who;\nSmith;Lena Müller;7\nJones;Bo Chen;7",
     ],
 )
 def test_a_heading_that_is_no_title_keeps_a_column_out_of_the_names(text):
@@ -261,6 +261,16 @@ def test_a_heading_that_is_no_title_keeps_a_column_out_of_the_names(text):
 def test_the_extra_rows_of_an_export_are_no_students(text):
     found = read_class_list("", text.encode())
     assert (found.names, found.question) == (BOTH, None)
+
+
+def test_a_remark_and_a_sum_below_a_header_are_left_out():
+    found = read_class_list("", b"First name;Last name\nBo;Chen\nPrinted:;today\nTotal;1")
+    assert (found.names, len(found.left_out)) == (["Bo Chen"], 2)
+
+
+def test_the_columns_have_no_heading_if_it_is_denied():
+    found = read_class_list("", b"Ana Berg;Oak\nBen Cole;Elm", Answer(header=False))
+    assert [each.heading for each in found.question.columns] == ["", ""]
 
 
 def test_a_typed_test_student_stays():
