@@ -439,4 +439,5 @@ def test_the_examples_pass_gaia_conformance(app, options, faults):
     ]
     done = run_conformance([*programs, *options], TRANSPORTS[0], faults)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert list(json.loads(done.stdout)["programs"][0]["pauseSeconds"]) == faults
+    pausing = [each for each in faults if each not in ("error-texts", "refuse-result")]
+    assert list(json.loads(done.stdout)["programs"][0]["pauseSeconds"]) == pausing
