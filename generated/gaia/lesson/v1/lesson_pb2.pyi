@@ -282,8 +282,8 @@ class LessonAlert(_message.Message):
     stuck: _builtins.bool
     """Whether it makes the student count as stuck."""
     unanswered: _builtins.bool
-    """Whether such an alert got no visit, also not within 5 minutes after its end, and no teacher
-    closed it. One that begins and ends within the mute after a visit is not unanswered.
+    """Whether such an alert got no visit and no "No need", also not within 5 minutes after its end.
+    One that begins and ends within the mute after a visit is not unanswered.
     """
     def __init__(
         self,
