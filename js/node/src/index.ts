@@ -16,9 +16,10 @@ export type { AlertEvent, AlertOptions, ConnectOptions, EnqueueOptions, ServeOpt
 /** A client of one cluster. It needs no closing: only running calls keep the process alive. */
 export interface Gaia {
   /**
-   * Runs a worker with one handler for each task type. Resolves after it has stopped, and never
-   * ends the process. A handler that ignores `job.signal` may then still run, and keep the process
-   * alive; to prevent that, call `process.exit()` after your own cleanup.
+   * Runs a worker with one handler for each task type. Resolves after it has stopped. It ends the
+   * process only by passing on a signal that the program has raised again. A handler that ignores
+   * `job.signal` may still run, and keep the process alive; to prevent that, call `process.exit()`
+   * after your own cleanup.
    */
   serve(handlers: Record<string, Handler>, options?: ServeOptions): Promise<void>;
   /** Adds a task. `data` is encoded like the result of a `Handler`. */

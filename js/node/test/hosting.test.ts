@@ -153,7 +153,7 @@ describe("credentials", PATIENT, () => {
       setInterval(() => pulse.update(state), 1100);`,
     );
     await writeFile(pipe, CREDENTIALS);
-    assert.match(await output, /heartbeats in a row: .*SSL/);
+    assert.match(await output, /heartbeats in a row from their thread: .*SSL/);
   });
 
   it("can be named by a URL", () => {
@@ -278,6 +278,6 @@ describe("a worker", PATIENT, () => {
       pulse.update({ request: new Uint8Array(), isBeat: true, lateMs: 0, intervalMs: 200 });
       setInterval(() => {}, 1000);`,
     );
-    assert.match(output, /may lose its claim, as a thread has failed: 5 heartbeats in a row/);
+    assert.match(output, /may lose its claim, as the cluster has not accepted 5 heartbeats/);
   });
 });

@@ -1441,8 +1441,9 @@ class CompleteTaskRequest(_message.Message):
     """Result; at most 1 MiB."""
     wait_for_room: _builtins.bool
     """If the queue has no room for the result, the call fails with QUEUE_FULL. The claim ends without
-    counting an attempt, and the task is delayed by 60 s. Repeat the call within that time: it is
-    accepted until the task is claimed again or ends. Ignored below feature level 28.
+    counting an attempt, and the task is delayed by 60 s. Instead of FailTask, repeat the call
+    within that time: it is accepted until the task is claimed again or ends. Ignored below feature
+    level 28.
     """
     @_builtins.property
     def usage(self) -> _common_pb2.Usage:
