@@ -55,10 +55,7 @@ def describe_stall(answer: cluster_pb2.GetStatusResponse) -> str:
 
 
 def describe_no_snapshots(name: str) -> str:
-    return (
-        f"the snapshot of {name} does not fit on its disk, so its log grows and backups from it "
-        "fail: free some space"
-    )
+    return f"the snapshot of {name} does not fit on its disk, so its log grows: free some space"
 
 
 def stores_entries(member: cluster_pb2.PeerStatus) -> bool:

@@ -422,7 +422,8 @@ def test_dead_letters_are_counted_listed_and_requeued_by_their_cause(gaia: Gaia)
     assert (group["count"], found["others"]) == (2, {"causes": 1, "count": 1})
     cause = ("--cause", group["cause"])
     shown = gaia("tasks", "dead", *only, "--limit", "1")[1]
-    row = rf"^{group['cause']} +2 +cli.cause +OSError: GET … +OSError: GET https://a.example/anna"
+    row = rf"^{group['cause']} +2 +cli.cause +OSError: GET … "
+    row += r"\(most often: OSError: GET https://a.example/anna\)"
     assert re.search(rf"{row}\n.*cli.cause +KeyError: rubric$", shown, re.M)
     assert [
         at["taskId"] for at in answer(gaia, "tasks", "dead", *cause, "--json")["tasks"]

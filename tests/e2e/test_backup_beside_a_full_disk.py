@@ -26,6 +26,11 @@ def create(store, meta, create=FileSnapshotStore.create):
 FileSnapshotStore.create = create
 sys.exit(main())
 """
+NO_ELECTIONS = {
+    "GAIA_CONSENSUS_ELECTION_TIMEOUT_MIN_MS": "4000",
+    "GAIA_CONSENSUS_ELECTION_TIMEOUT_MAX_MS": "5000",
+}
+"""On a busy machine, the peer with space could otherwise become the leader."""
 OLDER_VERSION = """
 import sys
 from gaia_grpc.state.base import commands
@@ -58,7 +63,7 @@ async def test_a_follower_gives_a_backup_with_all_acknowledged_writes(tmp_path):
             cluster.peer(name).data_dir.with_suffix(".full").touch()
 
     acknowledged, file = [], tmp_path / "school.backup"
-    with Cluster(3, secure=True, program=("-c", FULL_PEER)) as cluster:
+    with Cluster(3, secure=True, program=("-c", FULL_PEER), environment=NO_ELECTIONS) as cluster:
         variables = {
             "GAIA_CLUSTER": cluster.addresses[0],
             "GAIA_CREDENTIALS": str(cluster.credentials),
@@ -71,7 +76,7 @@ async def test_a_follower_gives_a_backup_with_all_acknowledged_writes(tmp_path):
             earlier = [(await client.tasks.enqueue("essay")).task_id for _ in range(20)]
             earlier += acknowledged
             code, notes = await asyncio.to_thread(gaia, "backup", file, **variables)
-            writing.cancel()
+            assert writing.cancel(), writing.exception()
         assert code == 0, notes
         assert f"warning: {cluster.leader()} is full, so another peer is used" in notes
 
