@@ -127,12 +127,12 @@ async def in_generator(wait):
 
 async def in_context_manager(wait):
     @asynccontextmanager
-    async def group():
-        async with asyncio.TaskGroup() as tasks:
-            yield tasks
+    async def open_group():
+        async with asyncio.TaskGroup() as group:
+            yield group
 
-    async with group() as tasks:
-        tasks.create_task(wait)
+    async with open_group() as group:
+        group.create_task(wait)
 
 
 @pytest.mark.parametrize("shape", [in_generator, in_context_manager])

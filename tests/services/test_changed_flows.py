@@ -433,7 +433,7 @@ async def test_a_flow_may_skip_a_map_by_its_own_checkpoint(school):
 
 async def test_a_stalled_branch_is_no_proof_of_a_change(school):
     async def stalled(_: None) -> None:
-        await asyncio.gather(stop.wait(timeout=DAY_S), asyncio.sleep(DAY_S))
+        await asyncio.gather(stop.wait(timeout=DAY_S), asyncio.Future())
 
     task_id = await school.start(sequence())
     cause = skips("signal 'verdict'")
