@@ -19,6 +19,12 @@ SAMPLES = {
 """For fields that need a certain value, or another field."""
 FIELDS = set(NewTask.DESCRIPTOR.fields_by_name)
 NOT_COMPARED = {"idempotency_key", "headers", "ordered_payload"}
+COMPARED_AT_EVERY_LEVEL = {
+    *("task_type", "payload", "affinity", "priority", "max_retries"),
+    *("delay", "deadline", "depends_on"),
+}
+"""The digest of 0.1.0 has these. Never add one."""
+REFUSED_BELOW_THEIR_LEVEL = {"fair_key", "account"}
 NOT_IN_TEMPLATES = {"idempotency_key", "headers", "ordered_payload", "depends_on"}
 NOT_IN_CHILDREN = {"depends_on", "fair_key", "account"}
 
@@ -72,8 +78,18 @@ def test_an_idempotency_key_compares_the_field(name):
     enqueue(log, new_task(idempotency_key="k"))
     other = task_spec(new_task(name, idempotency_key="k"))
     reason = log.apply_fields(enqueue_tasks={"tasks": [other]}).refusal.reason
-    advice = f"add {name} to `content_digest`, but only where it is set: old digests must stay"
+    advice = f"list {name} in NOT_COMPARED, or add it to `content_digest` where it is set"
     assert reason == "IDEMPOTENCY_KEY_REUSED", advice
+
+
+@pytest.mark.parametrize(
+    "name", sorted(FIELDS - COMPARED_AT_EVERY_LEVEL - REFUSED_BELOW_THEIR_LEVEL)
+)
+def test_a_field_that_older_peers_ignore_leaves_the_digest_alone(name):
+    """During an upgrade, a request and its retry may reach peers of different versions."""
+    bare, filled = (task_spec(new_task(at, idempotency_key="k")) for at in ("", name))
+    advice = f"leave {name} out of `content_digest`, or refuse it below its feature level"
+    assert filled.content_digest == bare.content_digest, advice
 
 
 @pytest.mark.parametrize("name", sorted(FIELDS - NOT_IN_TEMPLATES))
