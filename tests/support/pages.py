@@ -7,7 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-OUTSIDE_DOCS = ("README.md", "CHANGELOG.md", "TESTING.md", "tests/README.md")
+OUTSIDE_DOCS = (
+    *("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"),
+    *("TESTING.md", "tests/README.md"),
+)
 
 FENCED = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
 COMMAND = re.compile(r"(?:'[^']*'|\"(?:[^\"\\]|\\.)*\"|\\\n|.)*\n")
