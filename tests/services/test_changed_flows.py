@@ -432,8 +432,11 @@ async def test_a_flow_may_skip_a_map_by_its_own_checkpoint(school):
 
 
 async def test_a_stalled_branch_is_no_proof_of_a_change(school):
+    async def query():
+        await asyncio.Future()
+
     async def stalled(_: None) -> None:
-        await asyncio.gather(stop.wait(timeout=DAY_S), asyncio.Future())
+        await asyncio.gather(stop.wait(timeout=DAY_S), query())
 
     task_id = await school.start(sequence())
     cause = skips("signal 'verdict'")
