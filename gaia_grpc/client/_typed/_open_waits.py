@@ -43,7 +43,7 @@ class OpenWaits:
         self._search: asyncio.Task[Fail | None] | None = None
         self._searched = asyncio.Event()
         self._function_in_io: str | None = None
-        """What the last search has found."""
+        """The name of the function in which the last search has found I/O."""
         self.has_stalled_branch = False
         """Whether a branch may have been outside all calls when a wait ended the run."""
 
