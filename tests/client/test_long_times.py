@@ -48,6 +48,7 @@ TIMER_PHRASES = {
     "_reports.MAX_ROOM_PAUSE_S": "a result that finds no room",
     "_children.FULL_QUEUE_DELAY_S": "a flow waits",
     "_order.MAX_CALL_WAIT_S": "a replay waits",
+    "_check.REPLAY_TIMEOUT_S": "a check replays",
     "worker.GRACE_S": "after SIGTERM",
     "worker.KUBERNETES_GRACE_S": "in Kubernetes",
     "attempts.CLEAN_UP_S": "clean-up of a handler",

@@ -72,6 +72,8 @@ def evictions():
 def conversations():
     log = Log()
     session, chat = _worker(log, "w"), log.enqueue("chat")
+    log.fail(_take(log, session, "chat"))  # so that it waits in its second attempt
+    log.advance(MINUTE // 10)
     for read_count, output in enumerate((b"one", b"one,two", b"one,2")):
         held = log.held(task := _take(log, session, "chat"))
         log.do(write_output=held | {"data": output})
