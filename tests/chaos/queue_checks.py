@@ -104,6 +104,8 @@ def check_intervals(tasks: Iterable[task_pb2.Task]) -> Check:
                         f"{task.task_id}: token {event.claim_token} after {highest}"
                     )
                 holding = highest = event.claim_token
+            elif event.kind == task_pb2.TASK_EVENT_KIND_CANCELLED:  # it names no token
+                holding = 0
             elif event.kind in ENDS_OF_CLAIMS and event.claim_token:
                 if holding and event.claim_token != holding:
                     check.violations.append(

@@ -410,6 +410,14 @@ def test_claims_that_overlap_are_found() -> None:
     fails(check_intervals([with_events((CLAIMED, 1), (RELEASED, 2))]), "2 ended while 1 held it")
 
 
+def test_a_cancellation_ends_a_claim_although_it_names_no_token() -> None:
+    cancelled, requeued = task_pb2.TASK_EVENT_KIND_CANCELLED, task_pb2.TASK_EVENT_KIND_REQUEUED
+    passes(
+        check_intervals([with_events((CLAIMED, 1), (cancelled, 0), (requeued, 0), (CLAIMED, 2))])
+    )
+    fails(check_intervals([with_events((CLAIMED, 1), (requeued, 0), (CLAIMED, 2))]), "1 held it")
+
+
 def test_a_token_that_does_not_grow_is_found() -> None:
     task = with_events((CLAIMED, 2), (RELEASED, 2), (CLAIMED, 2), (RELEASED, 2))
     fails(check_intervals([task]), "token 2 after 2")
