@@ -75,7 +75,8 @@ async def failing_student(user):
         for _ in range(2):
             await asyncio.sleep(0.1)
             await answer("oxxxxx")
-            [(alert_id, severity)] = (await severities()).items()
+            same(len(open_alerts := await severities()), 1)  # a weekend may have ended it
+            [(alert_id, severity)] = open_alerts.items()
             assert severity >= alert_pb2.SEVERITY_HIGH
             await alerts.resolve(alert_id, teacher_id=name)
             same(await severities(), {})
