@@ -6,7 +6,7 @@ This uses the known bugs of `catalogue.py`, and prints the test that failed for 
 1 in three cases: no test noticed a bug, the text to replace is not in its file exactly once, or the
 tests fail without any bug.
 
-    python -m tests.mutants [--in gaia_grpc/raft] [--since main] [--tests tests/raft]
+    python -m tests.mutants [--in PATH] [--since main] [--tests tests/raft] [--kind siblings]
 
 With `--in` or `--since`, it breaks the chosen lines mechanically (see `mechanical/`), and prints
 the mutants that no test notices. It exits with 1 if there are any, and with 2 after an error.
@@ -59,8 +59,8 @@ def main() -> int:
     arguments = parser.parse_args()
     if arguments.places or arguments.since:
         return mechanical.run(arguments)
-    if arguments.tests or arguments.again:
-        parser.error("--tests and --again need --in or --since")
+    if arguments.tests or arguments.again or arguments.kind:
+        parser.error("--tests, --again and --kind need --in or --since")
     mutants = chosen(arguments.only, arguments.fast)
     if not mutants:
         show(f"error: there is no mutant {arguments.only!r}")

@@ -115,6 +115,64 @@ def test_that_always_fails():
     assert may_vote({"is_voter": True, "is_lost": True})
 """
 
+CLOCKS = """\
+class Clock:
+    def __init__(self, now_ms, outage_ms):
+        self.now_ms, self.outage_ms = now_ms, outage_ms
+
+    @property
+    def work_ms(self):
+        return max(self.now_ms - self.outage_ms, 0)
+
+
+def due(clock):
+    return clock.now_ms + 5 if clock else 0
+
+
+def stamp(clock):
+    return clock.now_ms
+
+
+def note(clock, log):
+    log.append(clock.now_ms)
+
+
+def entry(term, index):
+    return [term, index]
+
+
+def without_siblings(page, peer, clocks):
+    term = peer.term
+    found = [term, page.now_ms, clocks.pop().now_ms]
+    index = len(found)
+    return found
+"""
+CLOCK_TESTS = """\
+from types import SimpleNamespace
+
+from shop.clocks import Clock, due, entry, note, stamp, without_siblings
+
+
+def test_after_an_outage():
+    assert due(Clock(100, 30)) == 105
+    note(Clock(100, 30), [])
+
+
+def test_without_an_outage():
+    assert stamp(Clock(100, 0)) == 100
+
+
+def test_an_entry_begins_with_its_term():
+    assert entry(2, 7)[0] == 2
+
+
+def test_names_whose_sibling_is_missing_unbound_or_of_another_type():
+    clocks = [Clock(1, 0), Clock(9, 2)]
+    page, peer = SimpleNamespace(now_ms=4), SimpleNamespace(term=3, index="first")
+    assert without_siblings(page, peer, clocks) == [3, 4, 9]
+    assert len(clocks) == 1
+"""
+
 
 @pytest.fixture
 def mutants(tmp_path):
@@ -173,6 +231,29 @@ def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, 
     (tmp_path / "earlier.txt").write_text(f"{lines[2]}\n{lines[4].replace(':10:', ':9:')}")
     code, [error] = mutants(*chosen, "--again", "earlier.txt")
     assert (code, "has moved: shop/rules.py:9:53" in error) == (2, True)
+
+
+def test_a_name_is_swapped_only_for_a_sibling_that_exists(mutants, tmp_path):
+    (tmp_path / "shop" / "clocks.py").write_text(CLOCKS)
+    (tmp_path / "test_clocks.py").write_text(CLOCK_TESTS)
+
+    def verdicts(*options):
+        code, lines = mutants("--in", "shop/clocks.py", "--tests", "test_clocks.py", *options)
+        assert code == 1
+        return [line.partition("` (")[0].removesuffix("`") for line in lines[1:-1]]
+
+    siblings = verdicts("--killed", "--kind", "siblings")
+    assert [line.replace("shop/clocks.py:", "") for line in siblings] == [
+        "killed 11:12 use clock.work_ms for `clock.now_ms",
+        "untested 15:12 use clock.work_ms for `clock.now_ms",
+        "survived 19:16 use clock.work_ms for `clock.now_ms",
+        "killed 23:13 use index for `term",
+        "survived 23:19 use term for `index",
+    ]
+    both = verdicts("--killed")
+    assert set(siblings) < set(both)
+    # No test reads the property: only the switches do, to compare the siblings.
+    assert "untested shop/clocks.py:7:16 use min in `max(self.now_ms - self.outage_ms, 0)" in both
 
 
 def test_tests_that_import_another_copy_of_the_code_are_an_error(mutants, tmp_path):

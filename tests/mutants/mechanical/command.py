@@ -16,7 +16,7 @@ import pytest
 
 from tests.mutants.mechanical.judging import Judge, Verdict
 from tests.mutants.mechanical.lines import chosen_lines
-from tests.mutants.mechanical.rewriting import RewrittenFiles
+from tests.mutants.mechanical.rewriting import Kind, Mutant, RewrittenFiles
 
 PACKAGE = Path("gaia_grpc")
 PYTEST = (
@@ -43,6 +43,13 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     add(
         "--again", type=Path, metavar="FILE", help="only the mutants that this earlier output lists"
     )
+    add(
+        "--kind",
+        type=Kind,
+        choices=list(Kind),
+        help="only changes of conditions and statements, or only swaps of a name for its sibling, "
+        "such as now_ms for work_ms, or a term for an index (default: both)",
+    )
     add("--budget", type=float, default=10, metavar="S", help="CPU time of one mutant's tests (10)")
     add(
         "--wait", type=float, default=10, metavar="S", help="a test's delay before its timeout (10)"
@@ -56,8 +63,13 @@ def run(options: argparse.Namespace) -> int:
         listed = options.again.read_text(encoding="utf-8") if options.again else None
     except (OSError, ValueError) as error:
         return _fail(str(error))
-    files = RewrittenFiles(lines, lambda label: listed is None or label in listed)
-    labels = {mutant.label for mutant in files.mutants}
+    labels: set[str] = set()
+
+    def is_wanted(mutant: Mutant) -> bool:
+        labels.add(mutant.label)
+        return options.kind in (None, mutant.kind) and (listed is None or mutant.label in listed)
+
+    files = RewrittenFiles(lines, is_wanted)
     for match in LISTED.finditer(listed or ""):
         if Path(match[1]) in lines and match[0] not in labels:
             return _fail(f"not applied, because its line is not chosen, or has moved: {match[0]}")
@@ -119,14 +131,16 @@ class Plugin:
         return True
 
     def _judge(self, items: list[pytest.Item]) -> int:
-        options, mutants, began = self._options, self._files.mutants, time.monotonic()
-        judge = Judge(items, mutants, options.budget, options.wait)
-        _show(f"{len(mutants)} mutants; running {len(items)} tests without one")
+        options, began = self._options, time.monotonic()
+        judge = Judge(items, self._files.mutants, options.budget, options.wait)
+        _show(f"running {len(items)} tests without a mutant")
         failing = judge.first_pass(options.jobs)
         for item in failing:
             _show(f"left out, because it fails without a mutant: {item.nodeid}")
         if len(failing) == len(items):
             return _fail("all tests fail without a mutant")
+        if not (mutants := judge.mutants):
+            return _fail("the lines that the tests reach have no name with a sibling")
         counts: Counter[Verdict] = Counter()
         for each in judge.judgments(options.jobs):
             counts[each.verdict] += 1

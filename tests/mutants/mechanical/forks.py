@@ -44,6 +44,7 @@ class Result:
     """The mutants that made a difference in this test, or would have."""
     cpu_s: float = 0.0
     wall_s: float = 0.0
+    found_siblings: frozenset[int] = frozenset()
 
 
 def run_in_fork(tests: Sequence[Limited], active: int | None) -> list[Result]:
@@ -129,7 +130,9 @@ def _run(tests: Sequence[Limited], active: int | None, folder: str, sender: Conn
         reports = runtestprotocol(test.item, log=False, nextitem=following and following.item)
         outcome = Outcome.FAILED if any(report.failed for report in reports) else Outcome.PASSED
         cpu_s, wall_s = time.process_time() - cpu_s, time.monotonic() - wall_s
-        sender.send(Result(outcome, fixtures.take_effective(test.item), cpu_s, wall_s))
+        effective, found = fixtures.take_effective(test.item), frozenset(switches.found_siblings)
+        switches.found_siblings.clear()
+        sender.send(Result(outcome, effective, cpu_s, wall_s, found))
         if outcome is Outcome.FAILED:
             test.item.session._setupstate.teardown_exact(None)  # shared fixtures stop their peers
             break

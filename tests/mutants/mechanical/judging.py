@@ -16,7 +16,7 @@ from typing import Any
 import pytest
 
 from tests.mutants.mechanical.forks import Limited, Outcome, Result, run_in_fork
-from tests.mutants.mechanical.rewriting import Mutant
+from tests.mutants.mechanical.rewriting import Kind, Mutant
 
 FIRST_PASS_LIMIT_S = 300.0
 SLOWDOWN = 5
@@ -52,7 +52,9 @@ class Judge:
         budget_s: float,
         wait_s: float,
     ) -> None:
-        self._items, self._mutants = items, mutants
+        self._items = items
+        self.mutants = mutants
+        """After the first pass, without those whose sibling no test has found."""
         self._budget_s, self._wait_s = budget_s, wait_s
         self._usual: dict[int, Result] = {}
         """By the index of each test that passes without a mutant."""
@@ -71,7 +73,11 @@ class Judge:
         for index, result in self._usual.items():
             for number in result.effective:
                 self._tests[number].append(index)
-                self._reach[index, self._mutants[number].path] += 1
+                self._reach[index, self.mutants[number].path] += 1
+        found = {number for result in self._usual.values() for number in result.found_siblings}
+        self.mutants = [
+            each for each in self.mutants if each.kind is not Kind.SIBLINGS or each.number in found
+        ]
         return [item for index, item in enumerate(self._items) if index not in self._usual]
 
     def _run_file(self, indexes: list[int]) -> dict[int, Result]:
@@ -85,7 +91,7 @@ class Judge:
         return {index: result for index, result in pairs if result.outcome is Outcome.PASSED}
 
     def judgments(self, jobs: int) -> Iterator[Judgment]:
-        by_function = groupby(self._mutants, lambda mutant: (mutant.path, mutant.function))
+        by_function = groupby(self.mutants, lambda mutant: (mutant.path, mutant.function))
         functions = [list(mutants) for _, mutants in by_function]
         for judgments in _in_processes(self._judge_function, functions, jobs):
             yield from judgments

@@ -6,6 +6,7 @@ A mutant does one of these:
 - It makes the condition of an `if` always true, or always false.
 - It drops a statement: a call, `del`, or an assignment to something other than a local name.
 - It swaps `min` and `max`, or `any` and `all`.
+- It reads a sibling in place of a name (`siblings.py`).
 """
 
 from __future__ import annotations
@@ -14,11 +15,13 @@ import ast
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from enum import StrEnum
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from pathlib import Path
 from types import CodeType, ModuleType
 
 from tests.mutants.mechanical import switches
+from tests.mutants.mechanical.siblings import siblings_of
 
 SWITCHES = "__switches__"
 """The name under which a rewritten module finds `switches`."""
@@ -28,6 +31,11 @@ ASSERTIONS = ("invariant",)
 MAX_QUOTED_CHARACTERS = 90
 
 
+class Kind(StrEnum):
+    LOGIC = "logic"
+    SIBLINGS = "siblings"
+
+
 @dataclass(frozen=True, slots=True)
 class Mutant:
     number: int
@@ -35,13 +43,18 @@ class Mutant:
     function: str
     label: str
     """The place and the change, as in the output."""
+    kind: Kind
 
 
 class Rewriter(ast.NodeTransformer):
     """Rewrites one file, and appends its mutants to `mutants`."""
 
     def __init__(
-        self, path: Path, lines: set[int], is_wanted: Callable[[str], bool], mutants: list[Mutant]
+        self,
+        path: Path,
+        lines: set[int],
+        is_wanted: Callable[[Mutant], bool],
+        mutants: list[Mutant],
     ) -> None:
         self._path, self._lines, self._is_wanted, self._mutants = path, lines, is_wanted, mutants
         self._source = path.read_bytes().splitlines()
@@ -105,6 +118,21 @@ class Rewriter(ast.NodeTransformer):
             node.func = ast.IfExp(_call("keeps", number), node.func, ast.Name(other, ast.Load()))
         return node
 
+    def _visit_name(self, node: ast.Name | ast.Attribute) -> ast.AST:
+        siblings = siblings_of(node)
+        rewritten = self.generic_visit(node)
+        for sibling in siblings:
+            if number := self._add(node, f"use {sibling} for", Kind.SIBLINGS):
+                read = ast.parse(f"lambda: {sibling}", mode="eval").body
+                rewritten = ast.copy_location(_call("sibling", number, rewritten, read), node)
+        return rewritten
+
+    visit_Name = visit_Attribute = _visit_name  # noqa: N815
+
+    def visit_MatchValue(self, node: ast.MatchValue) -> ast.AST:
+        """A pattern can't hold a call."""
+        return node
+
     def _visit_statement(self, node: ast.stmt) -> ast.AST:
         can_drop = self._can_drop(node)
         self.generic_visit(node)
@@ -140,16 +168,19 @@ class Rewriter(ast.NodeTransformer):
             mutated = ast.Subscript(pair, ast.Constant(1), ast.Load())
         return ast.copy_location(ast.IfExp(_call("keeps", number), original, mutated), node)
 
-    def _add(self, node: ast.expr | ast.stmt, change: str) -> ast.Constant | None:
+    def _add(
+        self, node: ast.expr | ast.stmt, change: str, kind: Kind = Kind.LOGIC
+    ) -> ast.Constant | None:
         """Returns the number of a new mutant; None if this one is not chosen."""
         lines = range(node.lineno, node.end_lineno + 1)
         if not self._function or self._lines.isdisjoint(lines):
             return None
         label = f"{self._path}:{node.lineno}:{node.col_offset + 1} {change} `{self._quote(node)}`"
-        if not self._is_wanted(label):
+        mutant = Mutant(len(self._mutants), self._path, self._function, label, kind)
+        if not self._is_wanted(mutant):
             return None
-        self._mutants.append(Mutant(len(self._mutants), self._path, self._function, label))
-        return ast.Constant(self._mutants[-1].number)
+        self._mutants.append(mutant)
+        return ast.Constant(mutant.number)
 
     def _quote(self, node: ast.expr | ast.stmt) -> str:
         lines = self._source[node.lineno - 1 : node.end_lineno]
@@ -170,7 +201,7 @@ def _call(switch: str, *arguments: ast.expr) -> ast.Call:
 class RewrittenFiles:
     """The chosen files with their mutants. After `install`, imports load the rewritten code."""
 
-    def __init__(self, lines: Mapping[Path, set[int]], is_wanted: Callable[[str], bool]) -> None:
+    def __init__(self, lines: Mapping[Path, set[int]], is_wanted: Callable[[Mutant], bool]) -> None:
         self.mutants: list[Mutant] = []
         self._codes = {
             path.resolve(): Rewriter(path, chosen, is_wanted, self.mutants).compile()
