@@ -11,6 +11,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequen
 from contextlib import AsyncExitStack, asynccontextmanager, contextmanager, suppress
 from itertools import chain, cycle, islice
 from pathlib import Path
+from typing import NamedTuple
 
 from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2
@@ -49,7 +50,7 @@ FLUSH_SHARE = 0.9
 ALERTS = 200
 CLASS_SIZE = 30
 WAIT_S = 15.0
-"""An alert that is missing so long after the last batch counts with the time until then."""
+"""An alert that has not come so long after the last batch is missing."""
 CONNECT_S = 120.0
 HOW = "3 peers, fsync; each device has a connection and sends one batch a second"
 SIMULATED = f"{HOW}; the devices are simulated, and cost little"
@@ -272,7 +273,7 @@ async def _hold_lesson(
         client_s += time.process_time()
         # Peers that fall behind must not look cheap.
         done = max(len(ages.ages_s), 1)
-        await delays
+        arrived_s, missing_s = await delays
         await _wait_for_responses(simulated)
         watching.cancel()
     missing = sum(each.sent - each.acknowledged for each in simulated)
@@ -301,7 +302,10 @@ async def _hold_lesson(
             peak_peer_mb=peak_resident_mb(bed.pids),
         ),
         Figure.of_durations(
-            f"from errors in a device to the alert, p99, {named}", delays.result(), how, guide=100.0
+            f"from errors in a device to the alert, p99, {named}",
+            arrived_s + missing_s,
+            how,
+            guide=100.0,
         ),
         ages.figure(named, how, goal_ms=1_100.0 if count == CLASS_SIZE else 4_500.0),
     ]
@@ -325,7 +329,12 @@ async def _count_snapshots(bed: Bed, first_index: int, wait_s: float) -> int:
         await asyncio.sleep(0.2)
 
 
-async def get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[float]:
+class AlertDelays(NamedTuple):
+    arrived_s: list[float]
+    missing_s: list[float]
+
+
+async def get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> AlertDelays:
     """Lets one student after the other make errors; returns the times from the plan to alerts."""
     due_s: dict[str, float] = {}
     delays_s: list[float] = []
@@ -347,4 +356,4 @@ async def get_stuck(bed: Bed, stuck: Sequence[Device], seconds: float) -> list[f
                         delays_s.append(time.perf_counter() - due_s.pop(student_id))
                         if len(delays_s) == len(stuck):
                             break
-    return delays_s + [time.perf_counter() - each for each in due_s.values()]
+    return AlertDelays(delays_s, [time.perf_counter() - each for each in due_s.values()])

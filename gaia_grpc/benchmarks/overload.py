@@ -160,6 +160,7 @@ async def measure(school: School, capacity: float, factor: float, senders: str) 
     sent += sum(each.sent for each in devices)
     done += sum(each.acknowledged for each in devices)
     elections = (await bed.client.cluster.status()).term - term
+    arrived_s, missing_s = delays.result()
     named, has_goal = f"{factor:g} times the capacity, {senders}", factor == GOAL_FACTOR
     how = (
         f"{SIMULATED}; {sent / took_s:,.0f} batches a second for {seconds:g} s, with a timeout of "
@@ -182,10 +183,18 @@ async def measure(school: School, capacity: float, factor: float, senders: str) 
         ),
         Figure(
             f"from errors in a device to the alert, p50, {named}",
-            quantile(delays.result(), 50) * 1e3,
+            quantile(arrived_s or missing_s, 50) * 1e3,  # without any alert, the time waited
             "ms",
-            f"{how}; p99 {quantile(delays.result(), 99) * 1e3:,.0f} ms",
+            f"{how}; p99 {quantile(arrived_s or missing_s, 99) * 1e3:,.0f} ms",
             first=GOAL_ALERT_MS if has_goal else None,
+            samples=len(arrived_s),
+        ),
+        Figure(
+            f"alerts that never came, of {len(stuck):,}, {named}",
+            len(missing_s),
+            "",
+            how,
+            first=0 if has_goal else None,
             samples=len(stuck),
         ),
     ]

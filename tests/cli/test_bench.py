@@ -177,9 +177,10 @@ def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_pat
 def test_each_multiple_of_the_capacity_gets_acknowledgements_and_alerts(tmp_path, case):
     assert main(["bench", "--quick", "--only", case, "--out", str(tmp_path)]) == 0
     _, *figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
-    assert len(figures) == 8
-    for batches, alerts in zip(figures[::2], figures[1::2], strict=True):
+    assert len(figures) == 12
+    for batches, alerts, missing in zip(figures[::3], figures[1::3], figures[2::3], strict=True):
         assert 0 < batches["operations"] <= batches["samples"]
+        assert (missing["value"], missing["samples"]) == (0, alerts["samples"])
         assert alerts["value"] < devices.WAIT_S * 1000, "an alert did not come"
 
 
