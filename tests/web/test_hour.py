@@ -33,7 +33,7 @@ class Watch:
         self,
         *peers: cluster_pb2.GetStatusResponse | None,
         answers: tuple[float, ...] = (5.0,),
-        waiting: int = 0,
+        waiting: int | None = 0,
     ) -> None:
         statuses = dict(zip("abc", peers, strict=False))
         steps, events = self.hour.look(statuses, answers, waiting, self.at_ms)
@@ -45,10 +45,14 @@ class Watch:
 def test_a_step_has_rates_and_answer_times() -> None:
     watch = Watch()
     for second in range(16):
-        watch.look(peer("n1", "n1", 100 * second), peer("n2", "n1", 7), answers=(2.0, 9.0))
+        peers = peer("n1", "n2", 100 * second), peer("n2", "n2", 7 + 30 * second)
+        # Of the first step's 105 answer times, the second longest is the 99th percentile.
+        answers = (2.0, 40.0 + second, 3.0, 5.5, 4.0, 9.0, 8.0)
+        watch.look(*peers, answers=answers, waiting=None if second == 14 else 80 - second)
     first, second = watch.steps.values()
     assert second["begin_ms"] - first["begin_ms"] == STEP_MS
-    assert (first["metrics_per_s"], first["answer_ms"], first["slow_ms"]) == (100.0, 5.5, 9.0)
+    assert (first["metrics_per_s"], first["answer_ms"], first["slow_ms"]) == (130.0, 5.5, 53.0)
+    assert (first["leader_id"], first["waiting"], second["waiting"]) == ("n2", 67, 65)
 
 
 def test_a_peer_that_counts_anew_takes_nothing_back() -> None:
@@ -63,7 +67,7 @@ def test_a_lost_leader_a_new_one_and_the_return_are_events() -> None:
     watch = Watch()
     watch.look(peer("n1", "n1"), peer("n2", "n1"))
     watch.look(None, peer("n2", "n2", term=2), answers=())  # the read still waits
-    watch.look(None, peer("n2", "n2", term=2), answers=(430.0,))
+    watch.look(None, peer("n2", "n2", term=2), answers=(12.0, 430.0, 7.0))
     for _ in range(LOST_AFTER):
         watch.look(None, peer("n2", "n2", term=2))
     watch.look(peer("n1", "n2", term=2), peer("n2", "n2", term=2))
@@ -73,15 +77,26 @@ def test_a_lost_leader_a_new_one_and_the_return_are_events() -> None:
         ("back", "n1"),
     ]
     assert (watch.events[0]["former"], watch.events[0]["gap_ms"]) == ("n1", 430)
-    assert watch.events[0]["at_ms"] == BEGIN_MS + 1_000
+    assert [each["at_ms"] - BEGIN_MS for each in watch.events] == [1_000, 3_000, 6_000]
 
 
-def test_a_leader_that_was_cut_off_does_not_count() -> None:
+def test_the_pause_counts_if_its_read_ended_before_the_new_leader_was_seen() -> None:
     watch = Watch()
     watch.look(peer("n1", "n1"), peer("n2", "n1"))
+    watch.look(None, peer("n2", ""), answers=(430.0,))
+    watch.look(None, peer("n2", "n2", term=2), answers=(12.0,))
+    watch.look(None, peer("n2", "n2", term=2), answers=(7.0,))
+    assert (watch.events[0]["kind"], watch.events[0]["gap_ms"]) == ("leader", 430)
+
+
+@pytest.mark.parametrize(("former", "successor"), [("n1", "n2"), ("n2", "n1")])
+def test_a_leader_that_was_cut_off_does_not_count(former: str, successor: str) -> None:
+    watch = Watch()
+    watch.look(peer("n1", former), peer("n2", former))
+    peers = {former: peer(former, former), successor: peer(successor, successor, term=2)}
     for _ in range(3):
-        watch.look(peer("n1", "n1"), peer("n2", "n2", term=2))
-    assert [each["node_id"] for each in watch.events] == ["n2"]
+        watch.look(peers["n1"], peers["n2"])
+    assert [each["node_id"] for each in watch.events] == [successor]
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from string import ascii_lowercase
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import Client
+from gaia_grpc.client import Client, task_filter
 from gaia_grpc.client.task_specs import new_task
 from gaia_grpc.errors import UnimplementedError
 from gaia_grpc.state.tasks.queries import TaskQueries
@@ -44,13 +44,14 @@ async def page_of(client, **fields):
 
 async def test_the_largest_cause_is_first_and_the_others_are_counted(client):
     feed = FailuresFeed(client, "mark")
-    await fail(client, *(f"bug {letter}" for letter in ascii_lowercase[:22]), "GET http://a/0")
+    letters = ascii_lowercase[:22] + ascii_lowercase[:20]
+    await fail(client, *(f"bug {letter}" for letter in letters), "GET http://a/0")
     await read(feed)
-    await fail(client, "bug c", "GET http://a/1", "GET http://a/2")
+    await fail(client, *["bug c"] * 3, *(f"GET http://a/{number}" for number in range(1, 6)))
     found = await read(feed)
     groups = [(each["count"], each["error"]) for each in found["failures"]]
-    assert groups[:3] == [(3, "OSError: GET …"), (2, "OSError: bug c"), (1, "OSError: bug a")]
-    assert (len(groups), found["others"]) == (20, {"causes": 3, "count": 3})
+    assert groups[:3] == [(6, "OSError: GET …"), (5, "OSError: bug c"), (2, "OSError: bug a")]
+    assert (len(groups), found["others"]) == (20, {"causes": 3, "count": 4})
 
 
 async def test_a_group_is_listed_by_pages_and_requeued_alone(client, monkeypatch):
@@ -77,6 +78,20 @@ async def test_a_requeue_looks_for_dependents_only_among_the_newest_dead_letters
     await client.tasks.fail(claimed, error="no disk", error_type="OSError")
     found = await requeue_group(client, "mark", "", "OSError: no disk")
     assert found == {"requeued": 1, "left_failed": {"count": 2, "task_types": ["new"]}}
+
+
+async def test_a_requeue_counts_the_requeued_and_the_refused_apart(client, monkeypatch):
+    first, *_ = await fail(client, "no disk", "no disk", "no disk")
+    requeue = client.tasks.requeue
+
+    async def after_somebody_else(task_id):
+        if task_id == first:
+            await client.tasks.delete_all(task_filter(task_id=first))
+        return await requeue(task_id)
+
+    monkeypatch.setattr(client.tasks, "requeue", after_somebody_else)
+    found = await requeue_group(client, "mark", "", "OSError: no disk")
+    assert found == {"requeued": 2, "refused": 1}
 
 
 async def test_a_requeue_may_name_the_error_as_the_feed_has_it_or_had_it(client):
