@@ -423,7 +423,7 @@ def test_dead_letters_are_counted_listed_and_requeued_by_their_cause(gaia: Gaia)
     cause = ("--cause", group["cause"])
     shown = gaia("tasks", "dead", *only, "--limit", "1")[1]
     row = rf"^{group['cause']} +2 +cli.cause +OSError: GET … "
-    row += r"\(most often: OSError: GET https://a.example/anna\)"
+    row += r"\(for example: OSError: GET https://a.example/anna\)"
     assert re.search(rf"{row}\n.*cli.cause +KeyError: rubric$", shown, re.M)
     assert [
         at["taskId"] for at in answer(gaia, "tasks", "dead", *cause, "--json")["tasks"]

@@ -323,7 +323,8 @@ async def test_pydantics_errors_differ_by_a_validators_message_and_not_by_a_key(
     [
         ([f"no {name!r}" for name in (*NAMES[:4], "URL", "URL", "URL", "ben")], "no 'URL'"),
         ([f"page {page} is empty" for page in "78889"], "page 8 is empty"),
-        (["1 of 'a'", "2 of 'a'", "3 of 'a'", *[f"4 of {name!r}" for name in "bbcde"]], "4 of 'b'"),
+        # Errors that differ only in a number, such as a request's id, count together.
+        ([*[f"4 of {name!r}" for name in "bbcde"], "1 of 'a'", "2 of 'a'", "3 of 'a'"], "1 of 'a'"),
     ],
 )
 async def test_the_example_of_a_group_is_its_most_frequent_error(errors, example):
