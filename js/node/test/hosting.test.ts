@@ -181,11 +181,13 @@ describe("stop signals", PATIENT, () => {
   it("end the process once a host such as NestJS has raised its signal again", async (test) => {
     const program = serveWith(
       test,
-      `process.on("SIGTERM", function shutDown(name) {
+      `setInterval(() => {}, 60_000); // as an open server does
+      process.on("SIGTERM", function shutDown(name) {
         setImmediate(() => (process.off(name, shutDown), raise(name)));
       })`,
     );
     assert.deepEqual(await program.exited, [null, "SIGTERM"]);
+    assert.match(program.output, /cleaned up/);
   });
 
   const others = {
