@@ -77,7 +77,7 @@ groups:
           severity: warning
         annotations:
           summary: The snapshot of {{ $labels.instance }} does not fit on its disk.
-          description: The peer accepts writes, but its log grows, and backups from it fail. Free some space.
+          description: The peer accepts writes, but its log grows. Free some space.
 
       - alert: GaiaDiskHangs
         # An idle cluster writes once a minute, so this fires within two.

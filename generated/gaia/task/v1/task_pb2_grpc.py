@@ -34,7 +34,8 @@ class TaskServiceStub(object):
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
     request_id.
     4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
-    is refused for another reason, such as its size, you must call FailTask.
+    is refused for another reason, such as its size, you must call FailTask. The one
+    exception is QUEUE_FULL with wait_for_room.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -272,7 +273,8 @@ class TaskServiceServicer(object):
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
     request_id.
     4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
-    is refused for another reason, such as its size, you must call FailTask.
+    is refused for another reason, such as its size, you must call FailTask. The one
+    exception is QUEUE_FULL with wait_for_room.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -825,7 +827,8 @@ class TaskService(object):
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
     request_id.
     4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
-    is refused for another reason, such as its size, you must call FailTask.
+    is refused for another reason, such as its size, you must call FailTask. The one
+    exception is QUEUE_FULL with wait_for_room.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt

@@ -35,7 +35,8 @@ class TaskServiceStub:
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
        request_id.
     4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
-       is refused for another reason, such as its size, you must call FailTask.
+       is refused for another reason, such as its size, you must call FailTask. The one
+       exception is QUEUE_FULL with wait_for_room.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -215,7 +216,8 @@ class TaskServiceAsyncStub(TaskServiceStub):
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
        request_id.
     4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
-       is refused for another reason, such as its size, you must call FailTask.
+       is refused for another reason, such as its size, you must call FailTask. The one
+       exception is QUEUE_FULL with wait_for_room.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
@@ -391,7 +393,8 @@ class TaskServiceServicer:
     3. Call ClaimTasks in a loop, with task_types, max_tasks, wait, fail_over_budget and a new
        request_id.
     4. End each task with CompleteTask or FailTask. After STALE_CLAIM, drop the task. If the result
-       is refused for another reason, such as its size, you must call FailTask.
+       is refused for another reason, such as its size, you must call FailTask. The one
+       exception is QUEUE_FULL with wait_for_room.
     5. To stop, finish the running tasks and call SessionService.DeregisterSession.
 
     A claim is a session's lease on a task, for one attempt. At any log index at most one attempt
