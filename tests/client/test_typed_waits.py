@@ -373,6 +373,30 @@ async def test_a_retry_repeats_a_step_that_timed_out_after_a_wait():
 
 
 @in_virtual_time
+async def test_a_retry_repeats_a_step_that_timed_out_long_after_a_wait_ended_beside_it():
+    store, calls = {}, []
+
+    async def model() -> str:
+        calls.append("model")
+        if len(calls) == 1:
+            await timer_shapes.forever()
+        return "answer"
+
+    async def body():
+        listener = asyncio.create_task(sleep("reminder", 1))
+        with suppress(TimeoutError):
+            answer = await asyncio.wait_for(step("answer", model), 5)
+            await listener
+            return answer
+        await step("tell-student", int)
+        raise ConnectionError("the model did not answer")
+
+    with pytest.raises(ConnectionError):
+        await attempt(body, store)
+    assert await attempt(body, store) == "answer"
+
+
+@in_virtual_time
 async def test_a_retry_repeats_a_step_that_began_after_a_wait_and_timed_out_beside_another():
     store, calls = {}, []
 
@@ -413,6 +437,8 @@ STEP = {"kind": Kind.VALUE, "beside": 1}
         ([WAIT | {"beside": None}, CANCELLED, STEP], set()),
         ([WAIT, CANCELLED | {"beside": None}, STEP], set()),
         ([WAIT, CANCELLED | {"is_rival": False}, CANCELLED, STEP], {"2"}),
+        ([WAIT | {"at_s": 3}, CANCELLED | {"at_s": 3.4}, STEP], {"1"}),
+        ([WAIT | {"at_s": 3}, CANCELLED | {"at_s": 3.6}, STEP], set()),
         ([WAIT, STEP, CANCELLED, STEP], set()),
         ([WAIT, CANCELLED, STEP | {"parent": "outer"}], set()),
         ([WAIT, CANCELLED, STEP, WAIT, CANCELLED], {"1"}),
