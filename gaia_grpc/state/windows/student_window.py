@@ -281,6 +281,7 @@ class StudentWindow:
         if cut_ms - self.swept_ms < every_ms:
             return
         self.swept_ms = cut_ms
+        self._cached = None
         for metric_type in list(self.series):
             series = self.series[metric_type]
             series.cut(cut_ms)

@@ -53,6 +53,7 @@ CHANGES = {
     "more missing metrics": lambda window: window.omit("error", 9_300, 2, 1, CUT_MS),
     "a missing type": lambda window: window.omit("hint", 9_750, 6, 1, CUT_MS),
     "a sweep": lambda window: window.sweep(CUT_MS, WINDOW_MS),
+    "a sweep while the window was shorter": lambda window: window.sweep(9_450, WINDOW_MS),
 }
 
 
