@@ -31,7 +31,7 @@ def test_a_peer_that_joins_knows_nobody_yet() -> None:
         ({"node_id": ""}, "a peer needs a name"),
         ({"heartbeat_ticks": 0}, "heartbeat_ticks"),
         ({"heartbeat_ticks": 10}, "election_ticks_min"),
-        ({"election_ticks_max": 9}, "election_ticks_max"),
+        ({"election_ticks_max": 9}, "election_ticks_max does not hold: 3, 10, 9"),
         ({"max_entries_per_append": 0}, "max_entries_per_append"),
         ({"max_bytes_per_append": 0}, "max_bytes_per_append"),
         ({"max_inflight_appends": 0}, "max_inflight_appends"),

@@ -10,7 +10,7 @@ from gaia_grpc.raft.messages import (
     VoteRequest,
     VoteResponse,
 )
-from gaia_grpc.raft.patience import CALM_TIMEOUTS, STEP
+from gaia_grpc.raft.patience import CALM_TIMEOUTS, MOST, STEP
 from tests.raft.scripted import HEARTBEAT, LEASE, TIMEOUT, Scripted, append, heartbeat, leading, to
 from tests.support.cluster import entry, restored
 
@@ -142,6 +142,21 @@ def test_only_the_commit_of_an_entry_of_the_current_term_ends_the_backoff():
     assert [backoff_after_committing(index) for index in (1, 2)] == [2, 1]
 
 
+def test_a_commit_does_not_end_the_backoff_while_the_log_has_no_entry_of_the_current_term():
+    peer = after_a_failed_election()
+    peer.hear("n2", append((0, 0), [entry(1, 1)], commit=1), term=2)
+    peer.hear("n2", TimeoutNow())
+    assert until_pre_vote(peer) == 2 * TIMEOUT
+
+
+def test_after_a_failed_election_a_tie_of_pre_votes_is_held_for_longer():
+    peer = after_a_failed_election()
+    peer.tick(2 * HEARTBEAT - 1)
+    assert to("n3", peer.hear("n3", PreVoteRequest(0, 0), term=2)) == [PreVoteResponse(False)]
+    peer.tick()
+    assert to("n3", peer.hear("n3", PreVoteRequest(0, 0), term=2)) == [PreVoteResponse(True)]
+
+
 def test_a_leader_that_never_commits_is_a_failed_election_and_the_next_one_gets_longer():
     peer, times = Scripted(), []
     for _ in range(3):
@@ -173,6 +188,15 @@ def test_after_a_false_alarm_the_lease_lasts_longer():
     assert peer.hear("n3", PreVoteRequest(0, 0), term=2) == [("n3", PreVoteResponse(True))]
 
 
+@pytest.mark.parametrize(("delay", "factor"), [(TIMEOUT - 1, MOST), (TIMEOUT, STEP)])
+def test_a_second_false_alarm_within_a_timeout_lengthens_the_wait_again(delay, factor):
+    peer = after_a_false_alarm()
+    until_pre_vote(peer)
+    peer.tick(delay)
+    peer.hear("n2", heartbeat())
+    assert until_pre_vote(peer) == factor * TIMEOUT
+
+
 def test_a_new_leader_after_a_silent_one_is_no_false_alarm():
     peer = following()
     until_pre_vote(peer)
@@ -198,6 +222,12 @@ def leader_after_a_false_alarm():
 
 def test_after_a_false_alarm_a_leader_waits_longer_for_its_followers():
     assert until_step_down(leader_after_a_false_alarm()) == STEP * TIMEOUT
+
+
+def test_a_leader_reports_a_quorum_during_its_longer_wait():
+    leader = leader_after_a_false_alarm()
+    leader.tick(STEP * TIMEOUT - 1)
+    assert leader.node.quorum_ok
 
 
 @pytest.mark.parametrize(

@@ -206,6 +206,12 @@ def test_a_follower_that_was_late_stays_left_behind_until_it_reaches_an_index_in
     assert not peer.node.is_left_behind
 
 
+def test_a_follower_that_reaches_an_index_just_in_time_is_not_left_behind():
+    peer = lagging(2 * TIMEOUT - 1)
+    peer.hear("n2", append((0, 0), [entry(1, 1)], commit=2))
+    assert not peer.node.is_left_behind
+
+
 def test_a_follower_that_has_caught_up_is_not_left_behind():
     peer = lagging(2 * TIMEOUT)
     peer.hear("n2", append((0, 0), [entry(1, 1)], commit=1))
@@ -225,6 +231,15 @@ def test_a_follower_that_only_refuses_appends_is_left_behind():
         peer.hear("n2", heartbeat((1, 9), commit=9), term=1)
         peer.tick()
     assert peer.node.is_left_behind
+
+
+@pytest.mark.parametrize(("commit", "is_left_behind"), [(0, False), (2, True)])
+def test_a_longer_log_of_an_earlier_term_does_not_hide_missing_commits(commit, is_left_behind):
+    peer = Scripted(stored=restored(1, 1, 1, 1, 1))
+    for _ in range(2 * TIMEOUT):
+        peer.hear("n2", heartbeat((2, 3), commit), term=2)
+        peer.tick()
+    assert peer.node.is_left_behind == is_left_behind
 
 
 def test_a_leader_is_not_left_behind():

@@ -38,6 +38,15 @@ def test_each_of_two_reads_needs_its_own_round_and_gets_its_own_index():
     assert leader.granted == [(1, 1), (2, 2)]
 
 
+def test_a_round_counts_although_the_follower_confirmed_an_entry_during_it():
+    leader = leading()
+    leader.write()
+    leader.read()
+    leader.confirm("n2", round=leader.last_round - 1)
+    leader.confirm("n2")
+    assert leader.granted == [(1, 1)]
+
+
 def test_a_late_response_to_an_older_round_does_not_withdraw_a_confirmation():
     leader = leading(5)
     leader.read()

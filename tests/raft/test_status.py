@@ -1,5 +1,8 @@
 """What the core tells its driver about a peer in each role."""
 
+import pytest
+
+from gaia_grpc.errors import NotLeaderError
 from gaia_grpc.raft.messages import SnapshotRequest
 from gaia_grpc.raft.types import NO_NODE, SnapshotMeta
 from tests.raft.scripted import TIMEOUT, Scripted, leading
@@ -23,13 +26,19 @@ def test_a_leader_has_no_quorum_as_soon_as_a_change_leaves_only_silent_voters():
     assert not leader.node.quorum_ok
 
 
-def test_a_snapshot_is_being_installed_only_until_its_write_is_done():
+@pytest.mark.parametrize("term", [1, 9])
+def test_a_snapshot_is_being_installed_only_until_its_write_is_done(term):
     peer = Scripted()
     assert not peer.node.is_installing
-    peer.step("n2", SnapshotRequest(SnapshotMeta(5, 1, b"")), term=1)
+    peer.step("n2", SnapshotRequest(SnapshotMeta(5, term, b"")), term=term)
     assert peer.node.is_installing
     peer.settle()
     assert not peer.node.is_installing
+
+
+def test_a_refused_proposal_names_the_current_term():
+    with pytest.raises(NotLeaderError, match="n1 does not lead in term 7"):
+        Scripted(stored=restored(2, term=7)).write()
 
 
 def test_no_more_entries_are_returned_than_were_asked_for():

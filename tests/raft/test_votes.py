@@ -63,7 +63,8 @@ def asking():
 
 
 @pytest.mark.parametrize(
-    ("term", "log", "gives_way"), [(3, (2, 2), False), (3, (2, 3), True), (4, (2, 2), True)]
+    ("term", "log", "gives_way"),
+    [(3, (2, 2), False), (3, (2, 3), True), (4, (2, 2), True), (2, (2, 2), True)],
 )
 def test_the_lower_id_wins_only_a_tie_of_crossing_pre_votes(term, log, gives_way):
     peer = asking()

@@ -176,6 +176,25 @@ def test_a_voter_that_responded_lately_succeeds_the_leader_before_a_silent_one_w
     assert receivers(TimeoutNow, leader.output()) == ["n3"]
 
 
+def test_of_two_voters_that_responded_lately_the_one_with_more_succeeds_the_leader():
+    leader = leading()
+    leader.write()
+    leader.confirm("n3")
+    leader.tick(LEASE - 1)
+    leader.confirm("n2", index=1)
+    leader.node.step_down()
+    assert receivers(TimeoutNow, leader.output()) == ["n3"]
+
+
+def test_a_voter_that_only_refuses_appends_keeps_its_leader_in_office():
+    leader = leading()
+    leader.write()
+    for _ in range(2 * TIMEOUT):
+        leader.tick()
+        leader.refuse("n2", 2, 1)
+    assert leader.node.role is RoleName.LEADER
+
+
 def test_a_leader_without_other_voters_names_no_successor():
     leader = leading(1, LEARNERS)
     leader.node.step_down()
