@@ -10,11 +10,12 @@ from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, stamp
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL, FEATURE_LEVEL, stamp
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.tasks.table import TaskTable
 
 START_MS = 1_700_000_000_000
+"""The log time at which a test begins."""
 
 
 def command(**fields: Any) -> command_pb2.Command:
@@ -23,7 +24,14 @@ def command(**fields: Any) -> command_pb2.Command:
 
 
 class Log:
-    """Applies commands at `now_ms`, as a leader would, and keeps them for other machines."""
+    """Applies commands at `now_ms`, as a leader would, and keeps them for other machines.
+
+    It starts after an outage, if its level has work time. Otherwise log time and work time would
+    be equal, and no test would notice that the code reads the wrong one.
+    """
+
+    outage_ms = 229_513_000
+    """About a weekend, and no multiple of an interval but the second, to which sweeps round."""
 
     def __init__(
         self, *settings: tuple[str, str], found: bool = True, level: int = FEATURE_LEVEL
@@ -32,6 +40,8 @@ class Log:
         self.entries: list[tuple[int, bytes]] = []
         self.now_ms = START_MS
         if found:
+            if level >= CALENDAR_LEVEL:
+                self.now_ms -= self.outage_ms
             body = command_pb2.FoundCluster(
                 cluster_id="c-test",
                 settings=[
@@ -41,6 +51,9 @@ class Log:
             )
             result = self.apply(command_pb2.Command(found_cluster=body))
             assert result.WhichOneof("body") == "settings", result
+            if self.now_ms < START_MS:
+                self.do(catch_up={"to_ms": START_MS, "clocks": 2, "agreed": True})
+                self.now_ms = START_MS
 
     def apply(self, command: command_pb2.Command) -> command_pb2.CommandResult:
         """Stamps and applies one command."""

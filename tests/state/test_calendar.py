@@ -220,7 +220,7 @@ def test_a_repeated_skip_changes_nothing_and_a_clock_set_back_revives_nothing():
     body = {"to_ms": START_MS + DAY, "clocks": 2, "agreed": True}
     school.do(catch_up=body)
     school.do(catch_up=body)
-    assert school.machine.calendar.paused_ms == DAY
+    assert school.machine.calendar.paused_ms == school.outage_ms + DAY
     school.do(catch_up={**body, "to_ms": START_MS})
     assert school.machine.elapsed_ms == START_MS + DAY
     assert works(school, "sub") == "CREDENTIAL_EXPIRED"

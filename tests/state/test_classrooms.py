@@ -64,7 +64,7 @@ def test_members_come_and_go_one_by_one() -> None:
     missing = {"classroom_id": "7c", "remove_teacher_ids": ["t1"]}
     assert log.refuse(change_classroom=missing).reason == "NOT_FOUND"
     assert log.refuse(change_classroom={}).field == "classroom_id"
-    check_restored(log.entries, 3)
+    check_restored(log.entries, 4)
 
 
 def test_lists_by_id_and_by_teacher_in_pages() -> None:
@@ -122,12 +122,13 @@ def test_a_repeated_put_is_answered_with_the_classroom_as_it_is() -> None:
         "request_id": "r1",
     }
     log.do(**request)
+    index = log.machine.applied_index
     entry = next(iter(log.machine._requests._entries.values()))
     assert b"s1" not in entry
     put(log, student_ids=["s3"])
     again = log.do(**request)
     assert again.classroom.student_ids == ["s3"]
-    assert again.repeated_from_index == 2
+    assert again.repeated_from_index == index
 
 
 def test_below_its_level_nothing_is_served() -> None:

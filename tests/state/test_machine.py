@@ -37,9 +37,9 @@ def test_the_chain_hash_covers_previous_index_kind_data_and_result() -> None:
 
 def test_other_kinds_advance_index_and_hash_only() -> None:
     log = Log()
-    before = log.machine.state_hash()
+    index, before = log.machine.applied_index, log.machine.state_hash()
     assert log.apply_raw(EntryKind.CONFIGURATION, b"members") == b""
-    assert log.machine.applied_index == 2
+    assert log.machine.applied_index == index + 1
     assert log.machine.state_hash() != before
 
 
@@ -91,7 +91,7 @@ def test_a_command_that_is_not_understood_stops_the_peer(data: bytes) -> None:
     log = Log()
     before = log.machine.state_hash()
     with pytest.raises(InvariantError):
-        log.machine.apply(2, EntryKind.COMMAND, data)
+        log.apply_raw(EntryKind.COMMAND, data)
     assert log.machine.state_hash() == before
 
 
@@ -141,7 +141,8 @@ def test_touched_topics_come_once_in_order() -> None:
     session = log.register("worker")
     tasks = [topics.task(log.enqueue()), topics.task(log.enqueue())]
     log.claim(session)
-    assert log.machine.take_touched() == [topics.SETTINGS, topics.SESSIONS, topics.TASKS, *tasks]
+    at_start = [topics.SETTINGS, topics.ACCESS]
+    assert log.machine.take_touched() == [*at_start, topics.SESSIONS, topics.TASKS, *tasks]
     assert log.machine.take_touched() == []
 
 

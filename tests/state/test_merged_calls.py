@@ -114,9 +114,10 @@ def test_the_outcomes_follow_the_calls_in_flight() -> None:
 def test_a_late_copy_of_an_ended_call_is_refused() -> None:
     log = Log()
     send(log, 1, 2)
+    index = log.machine.applied_index
     send(log, below=2)
     ended, repeated = send(log, 1, 2)
-    assert (ended.refusal.reason, repeated.repeated_from_index) == ("REQUEST_ENDED", 2)
+    assert (ended.refusal.reason, repeated.repeated_from_index) == ("REQUEST_ENDED", index)
     assert (log.stats().enqueued_total, outcomes(log)) == (2, 1)
 
 
@@ -215,7 +216,7 @@ def test_a_night_off_does_not_count_for_a_series() -> None:
     log.advance(RETENTION_MS - 60_000)
     assert is_remembered(log, "a.1")
     assert is_remembered(log, "a.2")
-    check_restored(log.entries, 4)
+    check_restored(log.entries, 5)
     log.advance(62_000)
     assert outcomes(log) == 0
 
@@ -251,4 +252,4 @@ def test_snapshots_of_series_restore_at_any_point_and_while_applying_goes_on(see
     assert outcomes(log) == 0
     for begin_at in range(2 + seed, len(log.entries), 13):
         check_restored(log.entries, begin_at)
-    assert check_frozen(log.entries, 3, lambda: draw.choice([1, 3, 20])) > 3
+    assert check_frozen(log.entries, 4, lambda: draw.choice([1, 3, 20])) > 3

@@ -174,5 +174,5 @@ def test_defect_24_a_command_that_can_not_be_decoded_changes_nothing() -> None:
     log = Log()
     before = log.machine.state_hash()
     with pytest.raises(InvariantError):
-        log.machine.apply(2, EntryKind.COMMAND, b"{}")
+        log.apply_raw(EntryKind.COMMAND, b"{}")
     assert log.machine.state_hash() == before

@@ -20,6 +20,9 @@ WEEKEND = 64 * HOUR
 class Clocked(Quiz):
     """A class with a written answer, a lesson, past windows, an alert and a replay."""
 
+    outage_ms = 2 * HOUR + 13_000
+    """Too short to be on probation, or to explain any lead of log time in these tests."""
+
     def __init__(self, *settings, **level):
         retention = ("alert.retention", "20d"), ("lesson.retention", "20d")
         super().__init__(("answer.retention", "7d"), *retention, *settings, **level)

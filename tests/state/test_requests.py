@@ -28,9 +28,10 @@ def command(request_id: str = "r1", digest: bytes = DIGEST, **fields: Any) -> di
 def test_a_repeated_request_changes_nothing_and_gets_the_first_result() -> None:
     log = Log()
     first = log.do(**command())
+    index = log.machine.applied_index
     log.advance(899_000)
     again = log.do(**command())
-    assert again.repeated_from_index == 2
+    assert again.repeated_from_index == index
     again.ClearField("repeated_from_index")
     assert again == first
     assert log.stats().enqueued_total == 1
@@ -39,10 +40,11 @@ def test_a_repeated_request_changes_nothing_and_gets_the_first_result() -> None:
 def test_the_same_id_with_other_content_is_refused_and_the_first_outcome_stays() -> None:
     log = Log()
     log.do(**command())
+    index = log.machine.applied_index
     refusal = log.refuse(**command(digest=b"e" * 32))
     assert refusal.kind == command_pb2.REFUSAL_KIND_ALREADY_EXISTS
     assert refusal.reason == "REQUEST_ID_REUSED"
-    assert log.do(**command()).repeated_from_index == 2
+    assert log.do(**command()).repeated_from_index == index
 
 
 def test_ids_are_scoped_by_principal_and_client() -> None:
@@ -59,7 +61,7 @@ def test_a_command_without_a_credential_keeps_its_principal_in_a_secure_cluster(
     assert [bool(each.repeated_from_index) for each in results] == [False, False, True]
 
 
-def test_an_outcome_is_kept_for_15_minutes_of_log_time() -> None:
+def test_an_outcome_is_kept_for_15_minutes_of_work_time() -> None:
     log = Log()
     log.do(**command())
     log.advance(900_000 + 1_000)
@@ -81,9 +83,10 @@ def test_final_refusals_are_kept() -> None:
     log.register("worker")
     taken = command(register_session={"name": "worker", "max_concurrent_tasks": 1})
     first = log.refuse(**taken)
+    index = log.machine.applied_index
     log.advance(30_000)
     again = log.apply(command_pb2.Command(**taken))
-    assert (again.refusal, again.repeated_from_index) == (first, 3)
+    assert (again.refusal, again.repeated_from_index) == (first, index)
 
 
 def test_refusals_that_may_pass_are_not_kept() -> None:

@@ -156,7 +156,7 @@ def test_a_classroom_belongs_to_the_school_that_put_it() -> None:
     move(log, "north-high")
     taken = log.do(put_classroom=room, school_id="east-high").classroom
     assert (taken.school_id, list(taken.student_ids)) == ("east-high", ["ana"])
-    check_restored(log.entries, 3)
+    check_restored(log.entries, 4)
 
 
 @pytest.mark.parametrize("level", [SCHOOLS_LEVEL - 1])
@@ -174,5 +174,5 @@ def test_snapshots_hold_the_schools() -> None:
     move(log, "b")
     log.do(put_school={"school_id": "d"})
     move(log, "a", to="")
-    check_restored(log.entries, 3)
-    assert check_frozen(log.entries, 3, lambda: 1)
+    check_restored(log.entries, 4)
+    assert check_frozen(log.entries, 4, lambda: 1)

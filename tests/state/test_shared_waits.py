@@ -189,6 +189,6 @@ def test_every_response_names_what_is_held_and_nothing_is_held_without_one(kind)
         assert set(responses or [0]) == {call.held()}, seed
         seen.add((min(len(responses), 2), bool(call.held())))
         if seed < 12:
-            check_restored(call.log.entries, 3 + seed % 4)
-            check_frozen(call.log.entries, 3, lambda: 1)
+            check_restored(call.log.entries, 4 + seed % 4)
+            check_frozen(call.log.entries, 4, lambda: 1)
     assert seen >= {(0, False), (2, False), (2, True)}

@@ -211,8 +211,9 @@ def test_past_windows_and_detector_inputs_go_too() -> None:
 def test_an_unknown_student_is_deleted_all_the_same() -> None:
     log = Log()
     answer = forget(log, "nobody")
-    assert answer == classroom_pb2.DeleteStudentDataResponse(compact_through_index=2)
-    assert log.machine.deletion_index == 2
+    index = log.machine.applied_index
+    assert answer == classroom_pb2.DeleteStudentDataResponse(compact_through_index=index)
+    assert log.machine.deletion_index == index
     assert log.refuse(delete_student_data={}).field == "student_id"
 
 

@@ -274,7 +274,7 @@ def test_calls_beyond_the_room_of_a_series_keep_their_outcomes(monkeypatch):
     first = [call(number) for number in (1, 2, 3)]
     assert call(1, below=4).refusal.reason == "REQUEST_ENDED"
     assert call(3).tasks == first[2].tasks
-    check_restored(lesson.entries, 4)
+    check_restored(lesson.entries, 5)
 
 
 def test_each_principal_leaves_room_for_the_sources_of_others(monkeypatch):

@@ -213,7 +213,7 @@ def test_new_requests_end_a_mute_with_one_push(command, fields, level):
     ends_mute = level == LATER_REQUESTS_LEVEL
     assert waits(lesson) == ends_mute
     assert lesson.changes()[2:] == ["PUSHED"] * ends_mute
-    check_restored(lesson.entries, 4)
+    check_restored(lesson.entries, 5)
 
 
 def test_a_visit_answers_the_earlier_request_in_one_app_and_not_the_later_in_another():

@@ -24,6 +24,8 @@ from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.metrics.scenario import run
 from tests.state.snapshot_checks import whole
 
+pytestmark = pytest.mark.usefixtures("no_outage")
+
 PINNED = {
     0: "736bd6948e01433419b18147b588ccfa2c6a803ae4dade1fc3ec9ae9fd5e7e2b",
     1: "8cdcfd8faa9c5348997c8842292b189465fd1139e221983329961ba02a41c6cc",

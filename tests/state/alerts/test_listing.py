@@ -182,7 +182,7 @@ def test_a_student_who_gives_up_stays_listed_until_her_errors_leave_the_window(r
     (alert,) = lesson.alerts()
     assert alert.state == alert_pb2.ALERT_STATE_RESOLVED
     assert alert.resolved_at_ms - alert.detected_at_ms >= 295_000
-    check_restored(lesson.entries, 8)
+    check_restored(lesson.entries, 9)
 
 
 @pytest.mark.parametrize(
@@ -213,7 +213,7 @@ def test_a_student_who_recovers_leaves_the_list_and_is_not_escalated():
     answer(lesson, "ooox" * 40)
     assert severity(lesson) == LOW
     assert "ESCALATED" not in lesson.changes()
-    check_restored(lesson.entries, 12)
+    check_restored(lesson.entries, 13)
 
 
 def test_a_push_that_waits_is_dropped_when_the_student_recovers():

@@ -37,7 +37,7 @@ def test_a_student_who_recovers_in_one_app_stays_listed_in_the_other(recovers):
     assert by_app(lesson) == [LOW if app == recovers else HIGH for app in APPS]
     wait(lesson, 200)
     assert by_app(lesson) == [0 if app == recovers else HIGH for app in APPS]
-    check_restored(lesson.entries, 16)
+    check_restored(lesson.entries, 17)
 
 
 def test_failing_in_one_app_does_not_list_a_student_in_one_where_she_is_fluent():

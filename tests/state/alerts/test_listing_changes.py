@@ -125,7 +125,7 @@ def test_a_student_who_failed_before_the_rule_was_turned_off_is_not_listed_when_
     change_setting(lesson, RULE, "on")
     wait(lesson, 10)
     assert standing(lesson) == []
-    check_restored(lesson.entries, 7)
+    check_restored(lesson.entries, 8)
 
 
 def test_no_need_holds_no_longer_than_the_rule():

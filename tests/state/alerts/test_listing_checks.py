@@ -426,7 +426,7 @@ def test_students_who_are_checked_in_turn_leave_the_list_in_time_while_they_work
             crowd.publish([("correct", 3, crowd.now_ms)], student=student)
         crowd.advance(1_000)
     assert all(10_000 <= each - start_ms <= 15_000 for each in ends(crowd))
-    check_restored(crowd.entries, 20)
+    check_restored(crowd.entries, 21)
 
 
 def test_students_who_are_checked_in_turn_stay_listed_until_their_answers_are_old(crowd):

@@ -215,6 +215,7 @@ def test_imported_results_expire_when_they_would_have_and_replace_none(room):
     results = [{"student_id": room.ids[name], "questions": tries} for name in ("Ana", "Ben")]
     other = room.do(put_set=room.new_set([CHOICE], state=CLOSED)).question_set
     with room.caller("pat"):
+        room.do(confirm_skips={})  # the results are older than the outage, which is on probation
         assert room.do(import_results={**room.set_ids, "results": results}).changed_count == 1
         body = {**room.room, "set_id": other.set_id, "results": results}
         assert room.refuse(import_results=body).field == "results"

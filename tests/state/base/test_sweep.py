@@ -8,6 +8,9 @@ from gaia_grpc.state.base import sweep as sweep_module
 from gaia_grpc.state.base.sweep import BLOCK_ITEMS, CATCH_UP_MS, Sweep, _Queue
 from tests.state.harness import START_MS, Log
 
+WORK_START_MS = START_MS - Log.outage_ms
+"""The items of a sweep expire in work time."""
+
 
 def test_a_quiet_queue_lets_go_of_its_removed_items():
     queue = _Queue()
@@ -45,10 +48,10 @@ class Swept(Log):
 
     def add(self, **seconds):
         for item, second in seconds.items():
-            self.sweep.add(START_MS + second * 1_000, item)
+            self.sweep.add(WORK_START_MS + second * 1_000, item)
 
     def left(self):
-        items = [(item, (ms - START_MS) / 1_000) for ms, item in self.sweep.items()]
+        items = [(item, (ms - WORK_START_MS) / 1_000) for ms, item in self.sweep.items()]
         assert len(self.sweep) == len(items)
         return items
 
@@ -87,7 +90,7 @@ def test_items_expire_in_order_and_in_time_wherever_a_check_stands(checked):
 def test_shortening_reaches_checked_and_unchecked_items_and_lengthens_none(seconds, checked):
     log = Swept(**dict(zip("abcde", seconds, strict=True)))
     log.sweep.begin_check(checked)
-    log.sweep.shorten(START_MS + 5_000)
+    log.sweep.shorten(WORK_START_MS + 5_000)
     log.add(f=6)
     expected = [(item, min(second, 5)) for item, second in zip("abcde", seconds, strict=True)]
     assert log.left() == [*expected, ("f", 6)]
@@ -98,8 +101,8 @@ def test_shortening_reaches_checked_and_unchecked_items_and_lengthens_none(secon
 def test_shortening_leaves_one_timer_and_the_items_of_a_snapshot_in_progress():
     log = Swept(a=8, b=9)
     before = log.sweep.items()
-    log.sweep.shorten(START_MS + 5_000)
-    assert list(before) == [(START_MS + 8_000, "a"), (START_MS + 9_000, "b")]
+    log.sweep.shorten(WORK_START_MS + 5_000)
+    assert list(before) == [(WORK_START_MS + 8_000, "a"), (WORK_START_MS + 9_000, "b")]
     log.advance(5_000)
     assert (log.dropped, log.machine.next_due_ms()) == ([("a", 5), ("b", 5)], None)
 
@@ -142,7 +145,7 @@ def test_neither_a_check_nor_a_shortening_of_nothing_moves_the_next_sweep():
     log = Swept(a=8)
     log.sweep.begin_check()
     log.sweep.check(1, lambda item: False)
-    log.sweep.shorten(START_MS + 5_000)
+    log.sweep.shorten(WORK_START_MS + 5_000)
     assert (log.left(), log.machine.next_due_ms()) == ([], START_MS + 8_000)
 
 

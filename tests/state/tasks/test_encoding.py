@@ -15,7 +15,7 @@ from gaia_grpc.state.tasks.encoding import (
 )
 from gaia_grpc.state.tasks.optional_fields import TaskExtra
 from gaia_grpc.state.tasks.planned import Planned
-from gaia_grpc.state.tasks.record import CLAIMED, Share, Task, task_id_of
+from gaia_grpc.state.tasks.record import CLAIMED, OPEN_STATES, Share, Task, task_id_of
 from tests.state.harness import START_MS, Log
 from tests.state.snapshot_checks import merged_calls, restored, whole
 
@@ -59,10 +59,14 @@ def random_task(store, draw, number):
     }
     for name, value in fields.items():
         setattr(task, name, value)
-    for name in ("available", "create", "update", "claim_expire"):
+    for name in ("available", "create", "update"):
         setattr(task, f"{name}_ms", time_ms := draw.choice((0, START_MS)) + count(draw))
-        if name != "claim_expire" or task.state == CLAIMED:
-            fields[f"{name}_time"] = time(time_ms)
+        fields[f"{name}_time"] = time(time_ms)
+    # A claim ends in work time, and the message has log time.
+    claim_end_ms = task.update_ms + count(draw)
+    task.claim_expire_ms = claim_end_ms - Log.outage_ms
+    if task.state == CLAIMED:
+        fields["claim_expire_time"] = time(claim_end_ms)
     headers = [task_pb2.TaskHeader(key=text(draw), value=text(draw)) for _ in range(number % 3)]
     task.headers, task.session_id = encode_headers(headers), "s-1"
     task.key = draw.choice((None, ("pat", text(draw))))
@@ -91,7 +95,8 @@ def optional_fields(store, draw, task):
         extra.deadline_ms, extra.error_type = count(draw), text(draw)
         extra.depends_on = (5, 3, 4)[: draw.randrange(4)]
         extra.waiting_for = extra.depends_on[1:]
-        fields["deadline_time"] = time(extra.deadline_ms) if extra.deadline_ms else None
+        shown_ms = extra.deadline_ms + (Log.outage_ms if task.state in OPEN_STATES else 0)
+        fields["deadline_time"] = time(shown_ms) if extra.deadline_ms else None
         fields["depends_on"] = list(map(task_id_of, extra.depends_on))
         fields.update(last_error_type=extra.error_type, pending_dependencies=len(extra.waiting_for))
     if draw.random() < 0.5:

@@ -106,7 +106,7 @@ def test_payloads_go_before_results_and_keys():
     log.advance(7_000)
     [report] = [each for each in log.stats().evictions if each.total]
     assert (report.kind, report.total, report.since_last.seconds) == ("payload", 1, 7)
-    check_frozen(log.entries, 6, lambda: 0)
+    check_frozen(log.entries, 7, lambda: 0)
     check_restored(log.entries, len(log.entries))
 
 
