@@ -92,7 +92,7 @@ WARNING_FILTERS = (
     "error",
     # gRPC's server drops the coroutine of a call that ends before its first step.
     "ignore:coroutine '_handle_rpc' was never awaited:RuntimeWarning",
-    # On newer Pythons, Hypothesis does not find the owner of its own generator among frozen objects.
+    # On Python 3.15, Hypothesis does not find the owner of its own generator among frozen objects.
     "ignore:It looks like `register_random` was passed an object",
 )
 """In pyproject.toml they would stop a foreign pytest or plugin before it restarts in `.venv`."""
