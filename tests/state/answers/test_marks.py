@@ -280,3 +280,11 @@ def test_a_grader_learns_whether_spelling_counts(quiz, spelling_counts):
     quiz.put(spelling_counts=spelling_counts)
     quiz.submit()
     assert quiz.work(quiz.take()).spelling_counts == spelling_counts
+
+
+def test_grading_takes_only_the_share_of_one_type_from_the_reserve_of_a_full_queue():
+    quiz = Quiz(("task.max_pending", "80"))
+    quiz.do(enqueue_tasks={"tasks": [{"task_type": "other"}] * 80})
+    hand_ins = [quiz.hand_in(student=name) for name in ("ana", "ben", "cem")]
+    reasons = [quiz.apply_fields(submit_answer=each).refusal.reason for each in hand_ins]
+    assert reasons == ["", "", "QUEUE_FULL"]

@@ -154,3 +154,11 @@ def test_limits_and_a_lapse_that_takes_several_entries(room, monkeypatch):
     assert (len(shown(room)), sum(each.online for each in shown(room))) == (1_000, 200)
     room.snapshot()
     assert room.report()
+
+
+def test_a_device_whose_hold_has_expired_does_not_come_online(room):
+    room.join("old")
+    room.now_ms += DAY_MS  # no timer has removed the hold yet
+    room.join("new", name="Ben")
+    room.report(room.place(key="old"), room.place("Ben", key="new"))
+    assert online(room) == {"Ben": True}

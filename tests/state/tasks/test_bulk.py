@@ -205,3 +205,14 @@ def test_the_error_of_a_deleted_task_does_not_stay_in_its_dependents():
     assert log.task(last).last_error.endswith("is FAILED: secret")
     steps(log, "DELETE", task_type="root")
     assert b"secret" not in whole(log.machine)
+
+
+@pytest.mark.parametrize(("bound", "expected"), [("older_than", "old"), ("newer_than", "new")])
+def test_the_age_in_a_filter_counts_from_the_enqueue_and_not_the_last_change(bound, expected):
+    log = Log()
+    tasks = {"old": log.enqueue()}
+    log.advance(6_000)
+    log.claim(log.register("w"))
+    tasks["new"] = log.enqueue()
+    steps(log, "CANCEL", **{bound: {"seconds": 5}})
+    assert in_state(log, "CANCELLED") == [tasks[expected]]

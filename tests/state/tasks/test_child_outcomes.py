@@ -196,3 +196,14 @@ def test_only_a_further_step_uses_a_failure(log, checkpoint, is_used):
     log.do(extend_claim=log.held(flow := fail_map(log, flow, "a"), checkpoint=checkpoint))
     log.fail(flow, permanent=True)
     assert log.children(flow.task_id).tasks[0].outcome_used == is_used
+
+
+def test_an_undo_restores_a_child_whose_flow_had_completed_before_the_cancel(log):
+    log.spawn(flow := log.begin(), 1)
+    log.advance(5)
+    log.complete(flow)
+    log.advance(5)
+    _, [step] = bulk(log, "CANCEL", task_type="part")
+    assert log.states() == "COMPLETED CANCELLED"
+    _, steps = bulk(log, "REQUEUE", cancel_id=step.cancel_id)
+    assert (skipped(steps), log.states()) == (0, "COMPLETED PENDING")

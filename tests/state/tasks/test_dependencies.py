@@ -8,6 +8,7 @@ import pytest
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.state.tasks import dependencies
 from gaia_grpc.state.tasks.causes import MOST_REASON_CHARACTERS
 from gaia_grpc.state.tasks.dependencies import DEPENDENTS_PER_ENTRY
 from tests.state.harness import Log
@@ -495,3 +496,15 @@ def test_extras_go_with_their_tasks() -> None:
     extras = log.tasks()._store.extras
     assert len(extras) <= 5
     assert len(extras._dependents) <= 5
+
+
+def test_the_dependents_that_an_entry_leaves_follow_a_millisecond_later(monkeypatch):
+    monkeypatch.setattr(dependencies, "DEPENDENTS_PER_ENTRY", 1)
+    log = Log()
+    first = log.enqueue()
+    second = log.enqueue(depends_on=[first])
+    third = log.enqueue(depends_on=[second])
+    log.do(cancel_task={"task_id": first})
+    assert (state(log, third), log.machine.next_due_ms()) == ("BLOCKED", log.now_ms + 1)
+    log.advance(1)
+    assert state(log, third) == "FAILED"

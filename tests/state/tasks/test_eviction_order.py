@@ -163,3 +163,38 @@ def test_the_output_of_a_task_that_runs_again_or_has_finished_is_not_stale():
     log.do(write_output=log.held(log.take("a"), data=PART))
     log.cancel("b")
     assert log.after_each(2, log.add_part, lambda: with_output(log)) == ["abd", "ab"]
+
+
+def test_a_result_has_its_grace_from_its_completion_however_long_the_task_has_waited():
+    log = Queue("abcd")
+    log.advance(RESULT_GRACE_MS)
+    log.run("abcd", result=PART)
+    body = {"tasks": [{"task_type": "z", "payload": PART}]}
+    assert "make room within seconds" in log.refuse(enqueue_tasks=body).message
+    log.advance(RESULT_GRACE_MS)
+    log.do(enqueue_tasks=body)
+    assert log.kept() == "bcd"
+
+
+def test_one_of_many_dead_letters_goes_before_the_new_result_of_an_old_task():
+    log = Queue("abcde", ("task.max_finished", "4"))
+    log.advance(RESULT_GRACE_MS)
+    for name in "abc":
+        log.fail(log.take(name), permanent=True)
+    log.run("de")
+    assert log.kept() == "bcde"
+
+
+def test_the_children_of_one_call_need_room_together():
+    log = Queue("")
+    flow = log.begin()
+    assert log.spawn(flow, 8, payload=PART) == "QUEUE_FULL"
+    assert not log.spawn(flow, 2, payload=PART)
+
+
+def test_the_report_of_an_eviction_says_how_long_ago_it_was():
+    log = Queue("ab", ("task.max_finished", "1"))
+    log.run("ab")
+    log.advance(7_000)
+    [report] = [each for each in log.stats().evictions if each.total]
+    assert (report.kind, report.total, report.since_last.seconds) == ("completed", 1, 7)

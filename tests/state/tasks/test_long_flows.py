@@ -384,3 +384,12 @@ def test_children_whose_keys_have_no_slash_wake_their_flow_as_one_map(log):
     for state in ("BLOCKED", "PENDING"):
         log.complete(log.take("part"))
         assert log.state(flow.task_id) == state
+
+
+def test_a_sleep_that_began_before_a_child_failed_does_not_use_that_failure(log):
+    start_map(log, flow := log.begin(), "part")
+    log.add_wait(flow, sleep="pause")
+    log.advance(1)
+    log.fail(child := log.take("part"), permanent=True)
+    log.fail(flow, permanent=True)
+    assert not log.task(child.task_id).outcome_used

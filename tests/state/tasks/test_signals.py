@@ -7,6 +7,7 @@ from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE, wait_key
 from gaia_grpc.state.tasks import dependencies, explain
 from gaia_grpc.state.tasks.memory import DROPS_PER_FINISH
 from gaia_grpc.state.tasks.record import EARLY_SIGNAL, state_name
+from gaia_grpc.state.tasks.signals import WOKEN
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk
 from tests.state.tasks.small_queue import fill
@@ -597,3 +598,25 @@ def test_a_signal_for_an_open_wait_drops_as_many_surplus_tasks_as_any_other_fini
     before = log.stats().cancelled
     assert log.send(flow_id) == "stored"
     assert log.stats().cancelled == before - DROPS_PER_FINISH
+
+
+def test_a_sleep_ends_at_once_if_its_signal_has_ended_a_longer_wait(log):
+    log.send(flow_id := log.waiting_flow(DAY_MS))
+    log.add_wait(log.take("flow"), HOUR_MS, sleep="pause")
+    assert log.waits(flow_id)[wait_key("pause", "verdict")] == ("COMPLETED", WOKEN)
+
+
+def test_a_signal_after_the_end_of_a_cancelled_sleep_has_not_woken_it(log):
+    log.add_wait(flow := log.begin(), DAY_MS)
+    log.add_wait(flow, HOUR_MS, sleep="pause")
+    log.cancel_and_requeue(flow.task_id, 2 * HOUR_MS)
+    assert log.send(flow.task_id) == "stored"
+    log.add_wait(log.take("flow"), HOUR_MS, sleep="pause")
+    log.advance(0)
+    assert log.waits(flow.task_id)[wait_key("pause", "verdict")] == ("COMPLETED", b"")
+
+
+def test_a_full_queue_refuses_further_children_but_no_wait():
+    log = WaitLog(("task.max_pending", "4"))
+    assert not log.spawn(flow := log.begin(), 9)
+    assert (log.spawn(flow, 1, first=9), log.add_wait(flow)) == ("QUEUE_FULL", "")
