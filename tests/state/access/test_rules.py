@@ -42,6 +42,16 @@ def test_15_an_expired_credential_is_refused_by_log_time() -> None:
         assert reason_of(school.query(list_tasks={}).refusal) == expired
 
 
+def test_an_expired_credential_is_refused_in_each_item_of_a_shared_command() -> None:
+    school = with_class()
+    school.issue("pat", "short", lifetime_ms=1_000)
+    with school.caller("short"):
+        session_id = school.register("w")
+        school.advance(1_000)
+        [beat], batch = school.beat(session_id), school.errors(0)
+    assert (beat.refusal.reason, batch.reason) == ("CREDENTIAL_EXPIRED",) * 2
+
+
 def test_a_revoked_credential_changes_and_reads_nothing_more() -> None:
     school = with_class()
     known = school.ask(get_principal={"principal_id": "w1"}).get_principal.principal
