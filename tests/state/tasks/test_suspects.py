@@ -108,3 +108,16 @@ def test_a_task_is_no_suspect_after_its_worker_has_survived_it_or_after_a_requeu
         log.do(cancel_task={"task_id": first.task_id})
         log.do(requeue_task={"task_id": first.task_id})
     assert sorted(task.task_id for task in log.claim(session, SLOTS)) == ids
+
+
+def test_a_second_loss_with_others_is_free_also_after_a_message_has_reset_the_retries():
+    log = Log()
+    flow_id, _ = log.enqueue("flow"), log.enqueue("other")
+    log.claim(log.register("worker", capacity=SLOTS), SLOTS)
+    lose_all_sessions(log)
+    flow, _ = log.claim(log.register("worker", capacity=SLOTS), SLOTS)
+    log.do(send_signal={"task_id": flow_id, "mailbox": "chat", "message_id": "a", "value": b"1"})
+    log.do(add_wait=log.held(flow, mailbox="chat", duration_ms=9_000))
+    assert (flow.retry_count, log.task(flow_id).retry_count) == (1, 0)
+    lose_all_sessions(log)
+    assert log.task(flow_id).retry_count == 0
