@@ -31,6 +31,7 @@ def bank(count, form="gift"):
     }[form].encode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", ["gift", "csv", "xlsx", "aiken"])
 def test_a_bank_has_up_to_1000_questions(form):
     found = read_set(f"a.{form}", bank(1_000, form), as_bank=True)

@@ -233,6 +233,7 @@ def test_a_saved_set_keeps_its_decimal_sign_whatever_its_numbers_have():
 TEXT = st.text("ab7 \n\t,;|'\"=+-/é{}<", min_size=1, max_size=12).map(str.strip).filter(bool)
 
 
+@pytest.mark.slow
 @settings(max_examples=25, derandomize=True, database=None, deadline=None)
 @given(st.lists(TEXT, min_size=5, max_size=5, unique=True), st.booleans())
 @example([";", "7\n7", "7", ",,,", "77\n7"], False)

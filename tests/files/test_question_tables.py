@@ -126,6 +126,7 @@ def test_where_the_rows_leave_the_key_open_it_asks(rows, offered, before, after)
 ROW = st.tuples(st.permutations(["0", "1", "2", "3", "a", "B", "ice"]), st.integers(0, 2))
 
 
+@pytest.mark.slow
 @settings(max_examples=100, derandomize=True, database=None, deadline=None)
 @given(st.lists(ROW, min_size=1, max_size=4), st.sampled_from(["012", "123", "ABC", None]))
 def test_no_key_is_wrong_without_a_question_to_the_teacher(rows, marks):

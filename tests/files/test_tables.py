@@ -27,6 +27,7 @@ def table_of(path: Path, content: bytes, required: tuple[str, ...] = ("student_i
     return Table(one_source(path), required)
 
 
+@pytest.mark.slow
 def test_every_saved_form_gives_the_same_rows(tmp_path: Path) -> None:
     header, *rows = CELLS
     expected = [dict(zip(header, row, strict=True)) for row in rows]
@@ -72,6 +73,7 @@ def test_a_quote_that_is_ordinary_text_hides_no_row(tmp_path: Path) -> None:
     ]
 
 
+@pytest.mark.slow
 def test_an_accent_in_the_last_line_tells_the_encoding(tmp_path: Path) -> None:
     rows = [["student_id", "name"], *([f"pupil-{n}", "Ana"] for n in range(100_000))]
     content = to_text([*rows, ["last", "Søren"]]).encode("cp1252")

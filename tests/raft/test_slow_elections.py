@@ -54,6 +54,7 @@ class SlowCluster(Cluster):
         raise AssertionError(f"no leader in term {self['n1'].node.term}")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [3, 5])
 @pytest.mark.parametrize(
     ("sync_ticks", "delay_ticks", "slow_disks"),
@@ -64,6 +65,7 @@ def test_a_slow_majority_elects_a_leader(size, sync_ticks, delay_ticks, slow_dis
         SlowCluster(seed, size, sync_ticks, delay_ticks, slow_disks).elect_within(60)
 
 
+@pytest.mark.slow
 def test_a_leader_stays_for_as_long_as_its_followers_disks_are_slow():
     cluster = SlowCluster(1, 3, sync_ticks=50, delay_ticks=1)
     leader = cluster.elect_within(60)
@@ -75,6 +77,7 @@ def test_a_leader_stays_for_as_long_as_its_followers_disks_are_slow():
     assert (cluster.leader(), leader.node.term) == (leader, term)
 
 
+@pytest.mark.slow
 def test_the_first_commit_ends_the_backoff():
     cluster = SlowCluster(1, 3, sync_ticks=40, delay_ticks=1)
     leader = cluster.elect_within(60)

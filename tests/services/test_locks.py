@@ -243,6 +243,7 @@ async def test_limits_are_settings(serve: Serve) -> None:
         waiting.cancel()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fields", "field"),
     [

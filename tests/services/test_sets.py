@@ -72,6 +72,7 @@ async def test_a_student_waits_at_no_cost_until_something_changes_for_her(
     assert freed.value.instance_reason == "NAME_FREED"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("between", ["nothing", "answer", "setting", "freed"])
 async def test_the_next_wait_computes_the_work_only_after_a_change(
     peer, client, monkeypatch, between

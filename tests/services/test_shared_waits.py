@@ -50,6 +50,7 @@ async def test_both_attempts_get_the_grant(peer, other, calls):
     assert await first == await second != []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("leaving", [0, 1])
 async def test_either_attempt_may_leave(peer, other, calls, leaving):
     attempt, grant = calls

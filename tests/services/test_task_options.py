@@ -154,6 +154,7 @@ async def test_a_full_queue_says_when_to_come_again(serve: Serve) -> None:
         assert "task.max_pending" in failure.message
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["ExtendClaim", "CompleteTask", "FailTask", "ReleaseTask"])
 @pytest.mark.parametrize("gone", ["expired", "foreign"])
 async def test_a_claim_that_is_no_longer_held_names_the_holder(

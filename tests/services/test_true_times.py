@@ -112,6 +112,7 @@ async def test_session_health_at_15_and_30_seconds(peer: ServedPeer) -> None:
     assert len(await claim(peer, again)) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("silent_ms", "health"),
     [

@@ -76,6 +76,7 @@ async def leave(peer, calls, *, still_running=0):
     peer.node.answers.set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", CALLS)
 async def test_the_grant_of_a_cancelled_call_is_given_back(peer, kind):
     await leave(peer, [CALLS[kind](peer)])
@@ -99,6 +100,7 @@ async def test_of_merged_claims_only_those_that_left_lose_their_tasks(peer):
     await peer.client.tasks.complete((await staying).tasks[0])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", CALLS)
 async def test_so_is_that_of_a_call_whose_outcome_came_too_late(peer, kind, monkeypatch):
     propose = peer.node.propose

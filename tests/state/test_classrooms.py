@@ -161,6 +161,7 @@ def busy(seed: int) -> Log:
     return log
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_snapshots_of_classrooms(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(roster, "PIECE_MEMBERS", 3)

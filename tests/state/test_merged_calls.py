@@ -45,6 +45,7 @@ def outcomes(log: Log) -> int:
     return len(log.machine._requests)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_merged_calls_give_the_results_and_tasks_of_the_same_commands_alone(seed: int) -> None:
     """A bundle has them alone, and at the same index."""
@@ -237,6 +238,7 @@ def test_without_room_for_its_series_a_call_is_kept_like_any_other() -> None:
     assert is_remembered(log, "a.1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(2))
 def test_snapshots_of_series_restore_at_any_point_and_while_applying_goes_on(seed: int) -> None:
     draw, log = random.Random(seed), Log(("request.retention", "20s"))

@@ -180,6 +180,7 @@ def responses_in_random_order(call, draw):
     return responses
 
 
+@pytest.mark.slow
 def test_every_response_names_what_is_held_and_nothing_is_held_without_one(kind):
     seen = set()
     for seed in range(150):

@@ -264,6 +264,7 @@ def test_snapshots_around_deletions(seed: int) -> None:
         check_restored(lesson.entries, begin_at)
 
 
+@pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("seed", few(range(4), 2))
 def test_a_restored_machine_knows_of_the_deletion(seed: int) -> None:

@@ -62,6 +62,7 @@ def test_batches_that_an_entry_leaves_have_no_trace(short_entries, level):
     assert statuses.count(metrics_pb2.BATCH_STATUS_ACCEPTED) == 12 - done
 
 
+@pytest.mark.slow
 def test_a_replay_has_the_same_alerts_in_short_entries(monkeypatch):
     def replay():
         lesson = Lesson()
@@ -119,6 +120,7 @@ def test_the_alerts_of_an_ended_lesson_end_with_the_next_entries(short_entries):
     check_restored(lesson.entries, index)
 
 
+@pytest.mark.slow
 def test_a_pile_of_marks_reaches_windows_and_alerts_with_the_next_entries(short_entries):
     lesson, answer_ids = Lesson(), []
     for question_id in "abcdefg":

@@ -373,6 +373,7 @@ def damaged(request, directory):
     return path
 
 
+@pytest.mark.slow
 def test_a_refused_directory_stays_refused_for_each_reader(damaged):
     def read():
         expected = StorageDamagedError if (damaged / DATABASE_NAME).exists() else StartupError
@@ -413,6 +414,7 @@ def test_a_refusal_for_another_reason_loses_nothing(directory):
     assert not list(copy.glob(f"{JOURNAL}*"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("last_sizes", [(), (9,), (3_000, 9), (9_000, 9)])
 @pytest.mark.parametrize("size", [0, 20_000])
 def test_an_erased_commit_is_told_from_a_torn_one(directory, size, last_sizes):

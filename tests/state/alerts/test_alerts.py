@@ -466,6 +466,7 @@ def test_fewer_retained_events_hold_at_once() -> None:
     assert [event.sequence for event in lesson.events().events] == [4, 5]
 
 
+@pytest.mark.slow
 def test_defect_17_nobody_s_slowness_drops_an_event() -> None:
     """The defect: a buffer of 100 events drops all further ones. Here a reader that starts
     after 1,000 events reads every one."""

@@ -60,6 +60,7 @@ def test_a_request_needs_no_place_in_the_push_budget() -> None:
     assert [alert.pushed for alert in lesson.alerts()] == [True] * 4
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("app_name", ["math", "typing"])
 def test_a_visit_answers_all_requests_of_the_student(app_name: str) -> None:
     lesson = lesson_of()
@@ -137,6 +138,7 @@ def waits(lesson: Lesson) -> bool:
     return alert.state == OPEN and alert.muted_until_ms <= lesson.now_ms
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("level", [LATER_REQUESTS_LEVEL - 1, LATER_REQUESTS_LEVEL])
 @pytest.mark.parametrize(("command", "fields"), [*ENDS, MUTES[1]])
 @pytest.mark.parametrize("until", ["before the first", "between", "at the last", "absent"])

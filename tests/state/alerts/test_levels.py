@@ -34,6 +34,7 @@ PINNED = {
 """Made by the first version, which had only patterns of errors. Never change these."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", sorted(PINNED))
 def test_a_log_of_the_first_level_hashes_as_it_did(seed: int) -> None:
     lesson = run(seed, 400, level=0)
@@ -92,6 +93,7 @@ PINNED_SPELLS = {
 """By level and seed: a digest of the events, and the work. Made by 0.9.0. Never change these."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("level", "seed"), PINNED_SPELLS)
 def test_a_released_level_gives_the_events_and_work_estimates_of_its_release(level, seed):
     lesson = lesson_with_spells(seed, level)
@@ -113,6 +115,7 @@ PINNED_STATES = {3: "d793cc46b125bf4d", 4: "3943e8ee8c8eab0c"}
 """By seed, at level 29. Made by 0.9.0. Never change these."""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", PINNED_STATES)
 def test_a_released_level_stores_the_records_and_limits_of_its_release(seed):
     assert digest_after_visits_and_a_move(seed) == PINNED_STATES[seed]

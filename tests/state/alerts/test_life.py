@@ -387,6 +387,7 @@ def test_a_restored_machine_pushes_escalates_and_looks_after_at_the_same_times()
     check_restored(lesson.entries, begin_at)
 
 
+@pytest.mark.slow
 def test_a_mixed_alert_says_the_same_on_a_restored_peer() -> None:
     """What a peer keeps to find falls of the accuracy quickly is in no snapshot."""
     lesson = Lesson(("detector.min_decisions", "1000"))

@@ -11,6 +11,7 @@ from tests.state.snapshot_checks import check_frozen
 from tests.support.quick_run import few
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", few(range(40), 2))
 def test_a_random_lesson(seed):
     lesson = lesson_with_spells(seed, FEATURE_LEVEL)

@@ -16,6 +16,7 @@ def by_id(questions, answers):
     return {each.question_id: each for each in questions} | {at.answer_id: at for at in answers}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seed", "kept"), [(0, 200), (1, 2)])
 def test_no_change_of_a_random_lesson_is_missed(seed, kept, monkeypatch):
     monkeypatch.setattr(changes, "KEPT", kept)

@@ -46,6 +46,7 @@ def test_alerts_that_a_slip_has_raised_end_with_it_and_leave_nobody_stuck(quiz, 
     assert quiz.standing() == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("apart_ms", "count", "corrected", "is_stuck"),
     [

@@ -61,6 +61,7 @@ def story(lesson):
     return [(each.change, each.alert.pattern, each.alert.severity, each.pushed) for each in found]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["choice", "number", "text"])
 @pytest.mark.parametrize(
     ("marks", "every_s"), [(GUESSER, 1), (FLUENT, 1), ("xxx", 1), ("xxxxxoxx", 25)]

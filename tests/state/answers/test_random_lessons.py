@@ -104,6 +104,7 @@ class Lessons(OwnClass):
             self.machine = cached
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in few((1, 2, 3), 1))]
 )

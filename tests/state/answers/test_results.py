@@ -184,6 +184,7 @@ def test_pages_lose_and_repeat_no_result(room):
     assert room.results(student_id=room.ids["Ben"], only_scores=True)[0].questions == []
 
 
+@pytest.mark.slow
 def test_full_memory_costs_old_texts_of_closed_sets_first_and_never_todays():
     room = OwnClass(("answer.max_mib", "1"), ("answer.max_attempts", "100"), questions=[NUMBER])
     closed = room.do(put_set=room.new_set([NUMBER])).question_set
@@ -281,6 +282,7 @@ def test_a_mark_that_is_taken_back_is_news(room):
 # --- against a model
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_results_equal_those_of_a_cluster_that_keeps_all_texts(seed):
     """Both get the same commands. Only marks need a text, so they come with the hand-in."""

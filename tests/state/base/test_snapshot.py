@@ -159,6 +159,7 @@ def test_a_restored_machine_gives_the_same_snapshot_at_each_index() -> None:
         check_equal(machine, restored(whole(machine)))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", LOGS)
 def test_no_two_timers_differ_in_their_serial_numbers_alone(name: str) -> None:
     # A restored machine has other serial numbers for its timers. They must never decide.

@@ -90,6 +90,7 @@ def test_each_flipped_bit_is_noticed() -> None:
             restored(bytes(bad))
 
 
+@pytest.mark.slow
 def test_left_out_and_repeated_records_are_noticed() -> None:
     machine = busy_log(1, 60).machine
     pieces = []

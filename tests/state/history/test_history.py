@@ -316,6 +316,7 @@ def test_a_sweep_looks_at_some_students_at_a_time() -> None:
     assert left == [68, 36, 4, 0]
 
 
+@pytest.mark.slow
 def test_the_oldest_windows_of_all_students_go_where_memory_is_full(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -369,6 +370,7 @@ def test_a_student_is_forgotten_on_every_timeline() -> None:
 TIMES = st.integers(-10_000_000, 10_000_000)
 
 
+@pytest.mark.slow
 @given(
     st.lists(st.tuples(st.integers(1, 500_000), st.integers(0, 400_000)), min_size=1, max_size=9),
     st.lists(TIMES, min_size=1, max_size=20),

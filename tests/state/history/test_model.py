@@ -193,6 +193,7 @@ def test_windows_and_history_are_what_an_oracle_says(steps: list[Any]) -> None:
     run.check(page_size=1)
 
 
+@pytest.mark.slow
 @settings(max_examples=30, deadline=None)
 @given(st.lists(STEPS, min_size=1, max_size=25), st.integers(0, 25))
 def test_a_restored_machine_keeps_the_same_past(steps: list[Any], begin: int) -> None:

@@ -264,6 +264,7 @@ def test_a_grant_is_over_with_its_holding(log: Locks) -> None:
     assert log.get("a").holder == "cem"
 
 
+@pytest.mark.slow
 def test_many_that_wait_are_served_in_linear_time(log: Locks) -> None:
     log.take("a", "ann")
     for number in range(2_000):

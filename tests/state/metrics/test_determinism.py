@@ -39,6 +39,7 @@ def test_any_hash_seed_gives_the_same_state_and_answers() -> None:
     assert printed[1:] == [printed[0], printed[0]]
 
 
+@pytest.mark.slow
 def test_replaying_the_log_gives_the_same_state_and_answers() -> None:
     lesson = run(seed=7)
     first_hash, first_answers = lesson.machine.state_hash(), answers(lesson)

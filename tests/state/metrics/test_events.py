@@ -79,6 +79,7 @@ def test_an_event_is_remembered_for_an_hour_of_work_time():
     assert status(lesson, "last") == ACCEPTED
 
 
+@pytest.mark.slow
 def test_a_full_table_forgets_the_oldest_and_keeps_no_new_app_out(monkeypatch):
     monkeypatch.setattr(events, "MAX_EVENTS", 1_000)
     monkeypatch.setattr(sources, "MAX_SOURCES", 200)

@@ -219,6 +219,7 @@ def test_any_flipped_bit_and_any_missing_end_is_refused() -> None:
             restored(snapshot[:place] or b"\0")
 
 
+@pytest.mark.slow
 def test_records_that_no_table_wrote_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     make_tiny_pieces(monkeypatch)
     damage = Damage(damaged_log())

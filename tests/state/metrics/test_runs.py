@@ -93,6 +93,7 @@ def _lesson(seed):
     return seen
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(8))
 def test_results_and_snapshots_equal_those_of_single_batches(seed, writes, monkeypatch):
     together, with_runs = _lesson(seed), len(writes)

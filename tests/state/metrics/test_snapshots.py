@@ -139,6 +139,7 @@ def test_restored_from_tiny_pieces(name: str, monkeypatch: pytest.MonkeyPatch) -
         assert step(machine, entries[place]) == history(name)[place][0]
 
 
+@pytest.mark.slow
 def test_all_that_can_be_asked_is_the_same() -> None:
     lesson = scenario.run(5)
     before = scenario.answers(lesson)

@@ -47,6 +47,7 @@ def take(
     return verdict
 
 
+@pytest.mark.slow
 @given(
     st.lists(
         st.tuples(

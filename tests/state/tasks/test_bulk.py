@@ -171,6 +171,7 @@ def sums(log, action, *, dry_run=False, **wanted):
             return found, step
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(10))
 def test_a_dry_run_predicts_the_action_and_an_undo_restores_each_task(seed, monkeypatch):
     def picture():

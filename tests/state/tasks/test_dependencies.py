@@ -465,6 +465,7 @@ def test_a_backlog_worked_off_before_its_time_leaves_the_same_timer_everywhere()
     check_equal(log.machine, twin)
 
 
+@pytest.mark.slow
 def test_who_was_completed_in_the_end_fails_nobody_though_it_is_dropped() -> None:
     log = Log(level=25)  # from level 26 on, a task that has just finished is not the first to go
     session = log.register("worker")

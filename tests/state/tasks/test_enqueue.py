@@ -200,6 +200,7 @@ def test_lists_are_pages_with_filters() -> None:
     assert listed(**rest) == [ids[2]]
 
 
+@pytest.mark.slow
 def test_lists_skip_what_was_purged_without_walking_it() -> None:
     log = Log(("task.max_finished", "1"))
     for _ in range(3):

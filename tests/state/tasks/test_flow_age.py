@@ -79,6 +79,7 @@ def test_a_stopped_flow_goes_before_its_queued_children(log, has_child_slept):
     assert (log.take("flow").task_id, age_of(log, flow)) == (flow.task_id, 7)
 
 
+@pytest.mark.slow
 def test_the_flows_above_gain_no_priority_while_all_their_children_sleep(log):
     start_map(log, outer := old_flow(log), "inner", 2)
     log.suspend(outer)

@@ -38,6 +38,7 @@ def listed(log, **request):
     return list(itertools.chain(*pages_of(log, **request)))
 
 
+@pytest.mark.slow
 def test_each_filter_and_order_lists_what_a_look_at_each_task_finds():
     log, rng = Log(), random.Random(1)
     names = (f"type-{number}" for number in itertools.count())

@@ -39,6 +39,7 @@ def test_each_id_is_stored_once_and_in_order(log):
     assert [log.post(flow_id, each) for each in "ac"] == ["existing", "TASK_FINISHED"]
 
 
+@pytest.mark.slow
 def test_only_the_next_message_of_its_mailbox_ends_a_wait(log):
     log.wait_for(flow := log.begin(), 1)
     log.suspend(flow)

@@ -28,6 +28,7 @@ def output_at_end(log, flow):
     return read(log, flow.task_id).data
 
 
+@pytest.mark.slow
 def test_checksums_and_bytes_confirm_the_output_in_turns_and_may_be_repeated():
     log, flow = woken_flow()
     piece = read(log, flow.task_id)

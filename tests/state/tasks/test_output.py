@@ -96,6 +96,7 @@ def test_output_stays_up_to_the_last_checkpoint_if_that_asks_for_it(log, task):
     assert log.claim(task.claimed_by)[0].kept_output_bytes == len(read(log, task).data) == 0
 
 
+@pytest.mark.slow
 def test_the_output_of_failed_attempts_makes_room_except_what_a_checkpoint_keeps(log, task):
     log.do(enqueue_tasks={"tasks": [{"task_type": "a"}] * 30})
     tasks = log.claim(task.claimed_by, 30)

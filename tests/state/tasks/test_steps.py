@@ -9,6 +9,7 @@ from tests.state.tasks.flows import FlowLog, bulk
 HEADERS = [{"key": "traceparent", "value": "secret"}]
 
 
+@pytest.mark.slow
 def test_an_append_stores_each_byte_once_and_leaves_no_gap():
     log = FlowLog()
     task = log.begin()
@@ -24,6 +25,7 @@ def test_an_append_stores_each_byte_once_and_leaves_no_gap():
     log.check_snapshots()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("estimate", "end", "booked"),
     [
@@ -90,6 +92,7 @@ def test_level_26_ignores_all_new_fields():
     assert play(dict) == play(lambda **fields: {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("level", [27, 28])
 def test_a_renewal_says_when_running_attempts_have_spent_the_budget(level):
     log, stops = FlowLog(level=level), level == 28

@@ -30,6 +30,7 @@ def work(log, killers):
     raise AssertionError("the tasks never end")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("max_retries", [1, 3])
 @pytest.mark.parametrize("killers", [(0,), (7,), (2, 5, 12)])
 @pytest.mark.parametrize("fair_key", ["", "room-1"])

@@ -25,6 +25,7 @@ def full(**options):
     return log, log.take("part")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("late_ms", [0, WAITING_RESULT_MS])
 def test_it_waits_longer_than_a_claim_and_is_booked_once(late_ms):
     log, child = full()

@@ -225,6 +225,7 @@ def test_a_machine_of_the_other_byte_order_swaps(monkeypatch: pytest.MonkeyPatch
     assert list(decode_column(encode_column([1, 258]))) == [1, 258]
 
 
+@pytest.mark.slow
 @given(
     st.lists(
         st.tuples(
