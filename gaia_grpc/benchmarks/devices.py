@@ -273,7 +273,7 @@ async def _hold_lesson(
         client_s += time.process_time()
         # Peers that fall behind must not look cheap.
         done = max(len(ages.ages_s), 1)
-        arrived_s, missing_s = await delays
+        alerts_s = [*chain(*await delays)]  # a missing alert counts with the time waited for it
         await _wait_for_responses(simulated)
         watching.cancel()
     missing = sum(each.sent - each.acknowledged for each in simulated)
@@ -302,10 +302,7 @@ async def _hold_lesson(
             peak_peer_mb=peak_resident_mb(bed.pids),
         ),
         Figure.of_durations(
-            f"from errors in a device to the alert, p99, {named}",
-            arrived_s + missing_s,
-            how,
-            guide=100.0,
+            f"from errors in a device to the alert, p99, {named}", alerts_s, how, guide=100.0
         ),
         ages.figure(named, how, goal_ms=1_100.0 if count == CLASS_SIZE else 4_500.0),
     ]
