@@ -243,7 +243,6 @@ async def test_limits_are_settings(serve: Serve) -> None:
         waiting.cancel()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fields", "field"),
     [

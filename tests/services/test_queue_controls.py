@@ -93,7 +93,6 @@ async def test_a_schedule_that_could_not_be_computed_is_tried_again(peer, client
     assert not errors
 
 
-@pytest.mark.slow
 @pytest.mark.twin_only
 @pytest.mark.parametrize(
     ("fields", "field", "text"),
@@ -246,7 +245,6 @@ async def test_no_write_enters_the_log_while_a_peer_may_be_too_old_for_it(peer, 
 WORKERS, READERS = {"pat", "w1"}, {"pat", "w1", "page"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "allowed"),
     [

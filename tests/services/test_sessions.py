@@ -188,7 +188,6 @@ async def test_every_heartbeat_of_a_lost_batch_hears_of_it(serve: Serve) -> None
         assert {failure.reason for failure in failures} == {"NO_QUORUM"}
 
 
-@pytest.mark.slow
 async def test_a_bug_under_a_batch_of_heartbeats_is_told_to_each(serve: Serve) -> None:
     async with serve(heartbeat_collect_ms=30) as peer:
         peer.node.broken = KeyError("secret")

@@ -30,7 +30,6 @@ from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored
 
 
-@pytest.mark.slow
 def test_many_failing_students_are_checked_in_turn_and_each_every_5_s(monkeypatch):
     lesson, checks = known_app(), []
     students = [f"student-{number}" for number in range(6 * model.MAX_CHECKS_TOGETHER)]
@@ -109,7 +108,6 @@ def test_the_corrections_of_a_run_do_not_make_a_typist_critical():
     assert found == {"excessive_errors": HIGH, "repeated_corrections": LOW}
 
 
-@pytest.mark.slow
 def test_a_pattern_joins_the_alert_that_a_teacher_has_answered():
     lesson = known_app()
     answer(lesson, "xoxoxx", every_s=31)
@@ -350,7 +348,6 @@ def _random_lesson(lesson, seed, kinds):
     return [(*head, a.student_id, a.pattern, a.severity, a.resolved_at_ms) for *head, a in found]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_an_app_without_right_answers_gets_the_alerts_of_the_last_release(seed):
     kinds = ["error", "error", "hint", "backspace"]
@@ -358,7 +355,6 @@ def test_an_app_without_right_answers_gets_the_alerts_of_the_last_release(seed):
     assert _random_lesson(Lesson(), seed, kinds) == released
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_one_setting_restores_the_alerts_of_the_last_release(seed):
     kinds = ["error", "error", "correct", "correct", "hint", "backspace"]
@@ -377,7 +373,6 @@ def test_an_upgrade_turns_the_rule_on():
     check_restored(lesson.entries, len(lesson.entries) - 3)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("trouble", traces.TROUBLES)
 def test_the_simulators_troubles_keep_their_severities(trouble):
     def alerts(level, seed):
