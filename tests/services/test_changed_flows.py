@@ -5,13 +5,14 @@ import math
 from collections import Counter
 
 import pytest
-from gaia.task.v1.task_pb2 import Task
+from gaia.task.v1.task_pb2 import TASK_STATE_BLOCKED, Task
 
 from gaia_grpc.app import App, Mailbox, Signal, patched, step
 from gaia_grpc.client import JSON, Client, Fail, Pause, Retry, Worker, current_job
 from gaia_grpc.client._typed import _check, _order
 from gaia_grpc.client._typed._fit import _follows_failure, _last_failure_ms
 from gaia_grpc.client._typed._run import current_run
+from gaia_grpc.client.jobs import held_claim_of
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
 from tests.support.served_peer import TIMEOUT_S, eventually
@@ -89,6 +90,11 @@ async def school(serve, caplog):
 async def shout_text(text: str) -> str:
     if text == "unlucky" and (tries.update([text]) or tries[text] == 1):
         raise Fail("not now")
+    if text == "late":  # a flow whose children finish before it leaves its worker never waits
+        claim = held_claim_of(current_job())
+        flow_id, tasks = claim.task.parent_task_id, claim.client.tasks
+        while (await tasks.get(flow_id)).task.state != TASK_STATE_BLOCKED:  # noqa: ASYNC110
+            await asyncio.sleep(0.005)
     return text.upper()
 
 
@@ -367,7 +373,18 @@ async def telling_of_a_child(_: None) -> None:
     await converse([])
 
 
-@pytest.mark.parametrize("flow", [by_attempt, cleaning_up, telling_of_a_child])
+async def gathering_in_a_retry(_: None) -> None:
+    """When these maps end the run, the worker can't tell whether it has made all its calls."""
+    if current_job().attempt == 1:
+        await step("first", shout_text, "a")
+        raise ConnectionError
+    await asyncio.gather(shout.map("a", ["late"]), shout.map("b", ["late"]))
+    await converse([])
+
+
+@pytest.mark.parametrize(
+    "flow", [by_attempt, cleaning_up, telling_of_a_child, gathering_in_a_retry]
+)
 async def test_another_path_after_a_failure_is_no_change_but_a_later_change_is_found(school, flow):
     task_id = await school.start(flow)
     if flow is telling_of_a_child:
@@ -379,6 +396,28 @@ async def test_another_path_after_a_failure_is_no_change_but_a_later_change_is_f
         await school.say(flow, task_id, message)
     assert not school.take_warnings()
     assert [*(await school.causes(sequence())).values()] == [[task_id]]
+
+
+async def test_a_step_that_a_retry_has_repeated_is_still_compared(school):
+    async def flow(_: None) -> None:
+        await step("kept", shout_text, "a")
+        await gathering_in_a_retry(None)
+
+    task_id = await school.start(flow)
+    await school.say(gathering_in_a_retry, task_id, "ice")
+    [warning] = school.take_warnings()
+    assert "it skips the step 'kept'." in warning
+
+
+async def test_a_patch_is_true_behind_the_steps_of_an_abandoned_path(school):
+    async def flow(_: None) -> bool:
+        if current_job().attempt == 1:
+            await step("first", shout_text, "a")
+            raise ConnectionError
+        await shout.map("a", ["late"])
+        return await patched("p")
+
+    assert await school.result(await school.start(flow)) is True
 
 
 async def test_a_wait_that_began_after_a_failure_is_compared(school):

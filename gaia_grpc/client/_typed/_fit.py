@@ -39,7 +39,7 @@ class Fit:
         passed = {group for name, group in self.groups.items() if name not in open_names}
         return bool(_newer_than(passed, await self._started_children()))
 
-    async def report_skipped(self, *, is_complete: bool) -> None:
+    async def report_skipped(self, *, is_complete: bool, is_suspended: bool = False) -> None:
         """`is_complete` says that the function has made all calls that it can make in this run."""
         children = self._children
         if children is None or self._journal.is_foreign:  # its own checkpoint may let it skip
@@ -49,11 +49,13 @@ class Fit:
             entries, groups = self._order.skipped(is_complete=compares_all), {*self.groups.values()}
             started = await self._started_children() if compares_all else []
             unused = [each for each in started if group_of(each.idempotency_key) not in groups]
-            if not entries and not unused:
+            # After a failure, this is the last run that can tell another path from changed code.
+            uncalled = self._order.skipped(is_complete=True) if is_suspended else entries
+            if not uncalled and not unused:
                 return
             flow = await children.read_flow()
             if follows_failure := _follows_failure(flow):  # it may take another path
-                self._journal.expect_no_longer(entries)
+                self._journal.stop_comparing(uncalled)
             else:  # such a path may have left children
                 failed_ms = _last_failure_ms(flow)
                 unused = [each for each in unused if each.create_time.ToMilliseconds() > failed_ms]

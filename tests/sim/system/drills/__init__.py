@@ -4,7 +4,7 @@ Among random faults, a lost claim or a failed call may always be right. Here the
 
 running.py   the tables of drills, and which of them a seed runs
 clients.py   one client is cut off or killed
-handlers.py  handlers that are wrong, block a thread, or don't stop
+handlers.py  handlers that are wrong, block a thread, don't stop, or are retried
 records.py   bursts, and rare records for the last snapshots
 leases.py    holders and workers whose responses are slow or lost
 waits.py     calls that share, outlast or leave a wait; schedules that wait for a leader

@@ -1,4 +1,4 @@
-"""Drills of handlers that are wrong, block a thread, or don't stop."""
+"""Drills of handlers that are wrong, block a thread, don't stop, or are retried."""
 
 import asyncio
 
@@ -6,7 +6,8 @@ from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_PENDING
 from greenlet import getcurrent
 
 from gaia_grpc import errors
-from gaia_grpc.client import Retry
+from gaia_grpc.app import App, step
+from gaia_grpc.client import JSON, Retry, Worker, current_job
 from tests.sim.system.drills.running import FAILED_AFTER_S, client_drill
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.users.scenario import has, listed, refused, same
@@ -146,3 +147,27 @@ async def kept_output(user):
     async with worker_of(user, handle):
         await user.client.tasks.result(task)
     same("".join(await listed(user.client.tasks.output(task), "text")), "part 1 part 2 part 3 end")
+
+
+@client_drill
+async def another_path(user):
+    """A retry leaves the path of a stored step. The timeline fails if the worker warns of that."""
+    app = App()
+
+    @app.task(f"{user.name}-part")
+    async def part(text: str) -> str:
+        await asyncio.sleep(1)  # so that the flow leaves its worker
+        return text.upper()
+
+    @app.flow(user.name)
+    async def flow(_: None) -> list[str]:
+        if current_job().attempt == 1:
+            await step("first", asyncio.sleep, 0)
+            raise Retry("the model is busy", after=0)
+        first, second = await asyncio.gather(part.map("a", ["a"]), part.map("b", ["b"]))
+        return [*first, *second]
+
+    task = await user.client.tasks.enqueue(user.name, b"null")
+    await app.register(worker := Worker(user.client, name=user.name))
+    async with worker:
+        same(await user.client.tasks.result(task, codec=JSON), ["A", "B"])
