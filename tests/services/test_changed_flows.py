@@ -8,7 +8,7 @@ import pytest
 from gaia.task.v1.task_pb2 import TASK_STATE_BLOCKED, Task
 
 from gaia_grpc.app import App, Mailbox, Signal, patched, step
-from gaia_grpc.client import JSON, Client, Fail, Pause, Retry, Worker, current_job
+from gaia_grpc.client import JSON, Client, Fail, Pause, Release, Retry, Worker, current_job
 from gaia_grpc.client._typed import _check, _order
 from gaia_grpc.client._typed._fit import _follows_failure, _last_failure_ms
 from gaia_grpc.client._typed._run import current_run
@@ -382,8 +382,30 @@ async def gathering_in_a_retry(_: None) -> None:
     await converse([])
 
 
+async def leaving_after_a_failed_step(_: None) -> None:
+    """The next run repeats the step, but the history has no failure."""
+
+    async def ask() -> None:
+        if tries.update(["ask"]) or tries["ask"] == 1:
+            raise ConnectionError
+
+    try:
+        await step("ask", ask)
+    except ConnectionError as error:
+        await shout.map("tell", ["late"])
+        raise Release from error
+    await converse([])
+
+
 @pytest.mark.parametrize(
-    "flow", [by_attempt, cleaning_up, telling_of_a_child, gathering_in_a_retry]
+    "flow",
+    [
+        by_attempt,
+        cleaning_up,
+        telling_of_a_child,
+        gathering_in_a_retry,
+        leaving_after_a_failed_step,
+    ],
 )
 async def test_another_path_after_a_failure_is_no_change_but_a_later_change_is_found(school, flow):
     task_id = await school.start(flow)
@@ -407,6 +429,24 @@ async def test_a_step_that_a_retry_has_repeated_is_still_compared(school):
     await school.say(gathering_in_a_retry, task_id, "ice")
     [warning] = school.take_warnings()
     assert "it skips the step 'kept'." in warning
+
+
+async def test_a_step_that_a_retry_reaches_only_after_a_wait_is_compared_again(school):
+    def flow_with(name):
+        async def flow(_: None) -> None:
+            if current_job().attempt > 1:
+                await shout.map("m", ["late"])
+            await step(name, shout_text, "a")
+            if current_job().attempt == 1:
+                raise ConnectionError
+            await converse([])
+
+        return flow
+
+    task_id = await school.start(flow_with("old"))
+    await school.say(flow_with("new"), task_id, "ice")
+    [warning] = school.take_warnings()
+    assert "it skips the step 'old'." in warning
 
 
 async def test_a_patch_is_true_behind_the_steps_of_an_abandoned_path(school):

@@ -57,13 +57,22 @@ class Fit:
             if follows_failure := _follows_failure(flow):  # it may take another path
                 self._journal.stop_comparing(uncalled)
             else:  # such a path may have left children
-                failed_ms = _last_failure_ms(flow)
-                unused = [each for each in unused if each.create_time.ToMilliseconds() > failed_ms]
+                unused = await self._started_since_failure(unused, flow)
             skipped = [*map(_describe_entry, entries)]
             skipped += [_describe_child(each.idempotency_key) for each in unused]
             if skipped:
                 is_certain = not follows_failure and is_complete == compares_all
                 children.report_skipped(list(dict.fromkeys(skipped)), is_certain=is_certain)
+
+    async def _started_since_failure(
+        self, children: list[task_pb2.Task], flow: task_pb2.Task
+    ) -> list[task_pb2.Task]:
+        """Only the journal knows of a step that has failed before a `Pause` or `Release`."""
+        earlier = await self._children.of_earlier_runs() if self._children else []
+        retried_ids = {each.task_id for each in earlier[: self._journal.children_before_retry]}
+        failed_ms = _last_failure_ms(flow)
+        newer = (each for each in children if each.create_time.ToMilliseconds() > failed_ms)
+        return [each for each in newer if each.task_id not in retried_ids]
 
     async def _started_children(self) -> list[task_pb2.Task]:
         """Returns those that the function has started in earlier runs, the oldest first."""
