@@ -117,6 +117,8 @@ async def test_refused_calls_take_turns_and_let_another_type_in(gaia_cluster, mo
         ]
         await eventually(lambda: all(attempts))
         await client.tasks.enqueue("urgent", timeout=PATIENCE_S)
+        # Pauses are random, so a later call could otherwise reach the queue before the others.
+        await eventually(lambda: any(len(each) > 1 for each in attempts))
         with pytest.raises(ResourceExhaustedError, match="after 1 attempt"):
             await client.tasks.enqueue("import", timeout=2.5)  # its turn does not come
         await eventually(lambda: sum(len(each) > 1 for each in attempts) > 2)
