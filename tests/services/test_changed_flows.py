@@ -449,6 +449,35 @@ async def test_a_step_that_a_retry_reaches_only_after_a_wait_is_compared_again(s
     assert "it skips the step 'old'." in warning
 
 
+@pytest.mark.parametrize(
+    ("handles_error", "adds_step", "expected"),
+    [(False, True, False), (True, False, False), (True, True, True)],
+)
+async def test_a_step_that_handled_an_error_counts_for_a_patch_only_until_a_new_outcome(
+    school, handles_error, adds_step, expected
+):
+    async def ask() -> None:
+        if handles_error:
+            raise ConnectionError
+
+    async def failing(_: None) -> None:
+        try:
+            await step("ask", ask)
+        except ConnectionError as error:
+            await step("tell", shout_text, "a")
+            raise Fail from error
+        raise Fail
+
+    async def flow(_: None) -> bool:
+        if adds_step:
+            await step("new", shout_text, "a")
+        return await patched("p")
+
+    await school.tasks.requeue(task_id := await school.start(failing))
+    await school.work(flow)
+    assert await school.result(task_id) is expected
+
+
 async def test_a_patch_is_true_behind_the_steps_of_an_abandoned_path(school):
     async def flow(_: None) -> bool:
         if current_job().attempt == 1:
