@@ -8,6 +8,7 @@ import grpc
 from gaia.metrics.v1 import metrics_pb2, metrics_pb2_grpc
 
 from gaia_grpc.client import Client
+from gaia_grpc.errors import NotFoundError
 from gaia_grpc.services.open_call import SHED
 from tests.chaos.queue_controls import retried
 
@@ -37,9 +38,17 @@ async def _send(world):
         world.timeline.counts[f"{outcome} {metric_type}"] += 1
 
     async def count_stored(student_id):
-        response = await retried(partial(client.metrics.aggregate, student_id, "math"))
+        try:
+            response = await retried(partial(client.metrics.aggregate, student_id, "math"))
+        except NotFoundError:
+            return 0
         return sum(each.count for each in response.aggregate.metrics)
 
+    def is_same_day():
+        """A weekend moves the metrics that were stored before it out of their window."""
+        return not world.skipped_s or world.witness.skips == skips
+
+    skips = world.witness.skips
     client = Client.connect(address, connect_timeout=0, discover_peers=False, timeout=300)
     async with client, grpc.aio.insecure_channel(address) as channel:
         stub = metrics_pb2_grpc.MetricsServiceStub(channel)
@@ -54,7 +63,10 @@ async def _send(world):
                 await asyncio.sleep(1 / TICKS_A_SECOND)
         await retried(buffer.flush)
         stored = await count_stored("timer-sdk")
-        world.expect(stored == SECONDS * TICKS_A_SECOND, f"{stored} metrics of the SDK are stored")
+        sent = SECONDS * TICKS_A_SECOND
+        is_right = stored == sent if is_same_day() else stored <= sent
+        world.expect(is_right, f"{stored} metrics of the SDK are stored")
         for number, own in enumerate(outcomes[:SECONDS]):
             extra = await count_stored(f"timer-{number}") - own["stored"]
-            world.expect(0 <= extra <= own["unknown"], f"{extra} more are stored than {own}")
+            is_right = extra <= own["unknown"] and (extra >= 0 or not is_same_day())
+            world.expect(is_right, f"{extra} more are stored than {own}")
