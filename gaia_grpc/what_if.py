@@ -17,6 +17,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.state.base.settings import check_digits, rounded_for_apply
 from gaia_grpc.state.offline import OfflineState
 from gaia_grpc.state.windows.packing import MICRO
 
@@ -64,6 +65,8 @@ def differences(
     for name, _ in changes:
         if name not in known:
             raise InvalidArgumentError(f"no setting {name!r}")
+    check_digits(changes)
+    settings = [(name, rounded_for_apply(name, value)) for name, value in settings]
     before = alerts_of(windows, settings)
     changed = dict(changes)
     after = alerts_of(windows, [(name, changed.get(name, value)) for name, value in settings])

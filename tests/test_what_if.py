@@ -120,3 +120,11 @@ def test_what_is_no_setting_or_no_value_is_said() -> None:
     with pytest.raises(InvalidArgumentError):
         differences([], SETTINGS, [("alert.repeated_errors", "many")])
     assert differences([], SETTINGS, []) == (0, 0, [])
+
+
+def test_a_current_setting_may_have_more_decimals_than_a_change() -> None:
+    current = [*SETTINGS, ("detector.medium_enter", str(1 / 3))]
+    windows = rows(taught())
+    assert differences(windows, current, []) == differences(windows, SETTINGS, [])
+    with pytest.raises(InvalidArgumentError, match="at most 15 decimals"):
+        differences(windows, current, [("detector.medium_enter", str(1 / 3))])

@@ -40,7 +40,7 @@ from gaia_grpc.services.port.security import (
     needs_tls,
     take_part,
 )
-from gaia_grpc.state.base.settings import Settings
+from gaia_grpc.state.base.settings import Settings, check_digits
 
 if TYPE_CHECKING:
     from gaia_grpc.tls.ports import PeerCredentials
@@ -186,6 +186,7 @@ async def metrics_page(
 def check_settings(config: PeerConfig) -> None:
     """Raises `ConfigError` for a `--set` that no peer would accept."""
     try:
+        check_digits(config.settings)
         Settings().changed(config.settings, version=0)
     except InvalidArgumentError as error:
         raise ConfigError(f"--set {error.message}") from error

@@ -154,6 +154,14 @@ async def test_settings_are_changed_through_the_log(peer: ServedPeer) -> None:
     assert failure.code is grpc.StatusCode.FAILED_PRECONDITION
 
 
+async def test_a_number_with_too_many_decimals_is_refused_with_the_limit(peer: ServedPeer) -> None:
+    change = cluster_pb2.SettingChange(name="task.retry_jitter", value=str(1 / 3))
+    request = cluster_pb2.UpdateSettingsRequest(changes=[change])
+    failure = await failure_of(peer.cluster.UpdateSettings(request, timeout=TIMEOUT_S))
+    assert failure.code is grpc.StatusCode.INVALID_ARGUMENT
+    assert "at most 15 decimals" in failure.violations["changes[0].value"]
+
+
 async def test_an_unknown_setting_is_refused(peer: ServedPeer) -> None:
     change = cluster_pb2.SettingChange(name="no.such", value="1")
     request = cluster_pb2.UpdateSettingsRequest(changes=[change])

@@ -55,6 +55,14 @@ async def test_the_heartbeat_interval_follows_the_settings(peer: ServedPeer) -> 
     assert response.heartbeat_interval_ms == 2_000
 
 
+async def test_a_setting_with_many_digits_lets_workers_register(peer: ServedPeer) -> None:
+    change = cluster_pb2.SettingChange(name="task.retry_jitter", value=f"{1 / 3:.15e}")
+    await peer.cluster.UpdateSettings(
+        cluster_pb2.UpdateSettingsRequest(changes=[change]), timeout=TIMEOUT_S
+    )
+    assert (await peer.register("first")).name == "first"
+
+
 async def test_labels_are_kept_in_the_order_of_their_keys(peer: ServedPeer) -> None:
     labels = [session_pb2.Label(key=key, value=key.upper()) for key in ("b", "a")]
     session = await peer.register(labels=labels)

@@ -14,6 +14,7 @@ from gaia_grpc.state.base.settings import (
     MAX_RETENTIONS,
     SettingKind,
     Settings,
+    check_digits,
     format_setting,
     parse_retentions,
     parse_setting,
@@ -118,6 +119,48 @@ def test_a_bad_founding_is_refused_and_nothing_is_founded() -> None:
 def update(*changes: tuple[str, str], **fields: int) -> dict[str, object]:
     body = [{"name": name, "value": value} for name, value in changes]
     return {"changes": body, **fields}
+
+
+@pytest.mark.parametrize(
+    ("text", "written"),
+    [
+        ("3.333333333333333e-01", "0.3333333333333333"),
+        ("12.345678901234567e-5", "0.00012345678901234567"),  # the most decimals
+        ("0.000000000000001e-99", "1e-114"),  # the longest exponent
+    ],
+)
+def test_a_snapshot_loads_with_any_number_that_was_accepted(text: str, written: str) -> None:
+    log = Log()
+    accepted = log.do(update_settings=update(("task.retry_jitter", text))).settings
+    assert values(accepted)["task.retry_jitter"] == written
+    snapshot = whole_snapshot(log.machine)
+    assert whole_snapshot(restored(snapshot)) == snapshot
+
+
+def test_every_setting_is_read_as_it_is_written_at_its_bounds() -> None:
+    for each in DEFINITIONS:
+        for bound in filter(None, (each.minimum, each.maximum)):
+            text = f"a={bound}" if each.kind is SettingKind.RETENTIONS else bound
+            value = parse_setting(each.name, text)
+            assert parse_setting(each.name, format_setting(each, value), stored=True) == value
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [("task.retry_jitter", "nan"), ("task.retry_jitter", "7"), ("detector.low_exit", "0.9")],
+)
+def test_a_stored_setting_that_no_peer_accepts_is_refused(name: str, text: str) -> None:
+    with pytest.raises(InvalidArgumentError, match=name):
+        Settings().changed([(name, text)], version=1, stored=True)
+
+
+@pytest.mark.parametrize("text", ["0.3333333333333333", "1e-100"])
+def test_too_many_digits_are_explained_before_apply_which_keeps_its_text(text: str) -> None:
+    with pytest.raises(InvalidArgumentError, match="at most 15 decimals") as error:
+        check_digits([("task.max_retries", text), ("nope", text), ("task.retry_jitter", text)])
+    assert error.value.violations[0].field == "settings[2].value"
+    refusal = Log().refuse(update_settings=update(("task.retry_jitter", text)))
+    assert refusal.message.endswith(f"task.retry_jitter: '{text}' is no number")
 
 
 def test_an_update_is_all_or_none() -> None:
