@@ -1,0 +1,89 @@
+"""Flows have children, sleep, and wait for signals and messages."""
+
+import random
+
+from tests.swarm.choices import D
+from tests.swarm.users.names import Names
+
+
+class Flows(Names):
+    def __init__(self, plan, log):
+        super().__init__(plan, log)
+        self.messages = {}
+        """The mailbox of each message, by task."""
+
+    def Suspend(self):
+        return self.with_claim(
+            "ReleaseTask",
+            lambda _: {
+                "wait_for_children": True,
+                **self.options("suspend", usage=self.usage, pause=self.pause),
+            },
+        )
+
+    def child_key(self):
+        if self.has_edges and self.rarely("odd keys"):
+            return self.one(("x", "/", "m/", "z//sleep", "g//signal", "chat/1//message", "é" * 256))
+        return f"{self.pick('map', ('m', 'n', 'm:after-1'))}/{self.draw.randrange(self.most + 1)}"
+
+    def child(self, key):
+        outer, self.draw = (
+            self.draw,
+            random.Random(key if self.mostly("same child") else self.draw.random()),
+        )
+        task = self.new_task("child", "idempotency_key", "depends_on", "fair_key", "account")
+        self.draw = outer
+        return {**task, "idempotency_key": key}
+
+    def EnqueueChildTasks(self):
+        if self.is_crowded(4):
+            return self.CompleteTask()
+        keys = self.distinct(self.child_key)
+        if self.has_edges and self.draw.random() < 0.05:
+            keys = [f"big/{at}" for at in range(self.pick("fan-out", (30, 300, 1_000)))]
+        return self.with_claim(
+            "EnqueueChildTasks", lambda _: {"tasks": list(map(self.child, keys))}
+        )
+
+    def CancelChildTasks(self):
+        def make(task):
+            found = self.log.ask(list_tasks={"parent_task_id": task.task_id, "page_size": 9}).tasks
+            keys = [each.idempotency_key for each in found]
+            return {"idempotency_keys": self.some(lambda: self.one(keys, "m/0"))}
+
+        return self.with_claim("CancelChildTasks", make)
+
+    def AddWait(self):
+        def make(task):
+            kind = self.pick("wait kind", ("sleep", "signal", "both", "mailbox", "mailbox"))
+            fields = {"duration": self.length("sleep", 365 * D)}
+            if kind == "mailbox":
+                fields["mailbox"] = self.pick("mailbox", ("chat", "chat", "g"))
+                fields["read_count"] = self.pick("read", (0, 0, 1, 2, 3), (2_000,))
+                fields["wait_index"] = self.pick("wait_index", (0, 0, 1, 2), (10_000,))
+                if (sent := self.messages.get(task.task_id)) and self.draw.random() < 0.8:
+                    fields["mailbox"] = self.one(sent)
+                    fields["read_count"] = self.draw.randint(0, sent.count(fields["mailbox"]))
+            if kind in ("sleep", "both"):
+                fields["sleep"] = self.pick("nap", ("z", "zz", "z:after-1", "g"))
+            if kind in ("signal", "both"):
+                fields["signal"] = self.pick("signal", ("g", "h", "chat"))
+            return fields
+
+        return self.with_claim("AddWait", make)
+
+    def SendSignal(self):
+        task_id = self.claimed_id() if self.claims and self.draw.random() < 0.7 else self.task_id()
+        fields = {"task_id": task_id, "value": self.data("value", 64 << 10) or b"1"}
+        if self.pick("signal kind", ("signal", "message", "message")) == "signal":
+            return "SendSignal", {**fields, "signal": self.pick("signal", ("g", "h", "chat"))}
+        mailbox = self.pick("mailbox", ("chat", "chat", "g"))
+        return "SendSignal", {
+            **fields,
+            "mailbox": mailbox,
+            "message_id": str(self.draw.randrange(6)),
+        }
+
+    def after_SendSignal(self, request, response):
+        if request.mailbox:
+            self.messages.setdefault(request.task_id, []).append(request.mailbox)
