@@ -6,6 +6,7 @@
     assignment.py        which session gets which task
     pending_index.py     the order of pending tasks, with age.py (priority by age)
     lines.py             tasks with a fair key, of which only the first is in that order
+    resuming.py          where a flow enters that order after a wait or a map
     metering.py          books each attempt: to its task, its session's limit and its account
     waits.py             the order of waiting claims
     endings.py           after a claim: retry, COMPLETED, FAILED; deadlines

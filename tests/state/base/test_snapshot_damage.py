@@ -11,9 +11,11 @@ from gaia.task.v1 import task_pb2
 from google.protobuf.message import Message
 
 from gaia_grpc.common.wire import varint
-from gaia_grpc.errors import InvariantError, StorageDamagedError
+from gaia_grpc.errors import InvariantError, StorageDamagedError, StorageError
 from gaia_grpc.raft.types import EntryKind
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.base.snapshot_codec import FORMAT, MAX_RECORD_BYTES, frame, tag_of
+from gaia_grpc.state.cluster import too_new_text
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.restore import SnapshotDecoder
 from tests.state.harness import Log
@@ -83,11 +85,18 @@ def test_each_cut_is_noticed() -> None:
 @pytest.mark.slow
 def test_each_flipped_bit_is_noticed() -> None:
     data = small()
+    level = snapshot_pb2.SnapshotHeader(feature_level=FEATURE_LEVEL).SerializeToString()
+    level_place = data.index(level) + len(level) - 1
     for place in spread(range(len(data)), 7):
         bad = bytearray(data)
         bad[place] ^= 1 << place % 8
-        with pytest.raises(StorageDamagedError):
+        with pytest.raises(StorageError) as refusal:
             restored(bytes(bad))
+        # The level is read before the digest, since a newer version may write other records.
+        if place == level_place and bad[place] > FEATURE_LEVEL:
+            assert str(refusal.value) == too_new_text(bad[place])
+        else:
+            assert refusal.type is StorageDamagedError
 
 
 @pytest.mark.slow

@@ -360,8 +360,9 @@ class TaskServiceServicer(object):
         """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
         So that no task waits for ever, a pending task gains one level of priority in each
         task.ageing_interval. For example, a task of priority 0 goes before one of priority 2 that
-        became available three or more intervals later. A repeated request_id returns the same claim
-        while that is valid.
+        became available three or more intervals later. From feature level 32, a task that has waited
+        (AddWait) goes before its queued or running descendants, or else queues like a new task. A
+        repeated request_id returns the same claim while that is valid.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -101,8 +101,9 @@ class TaskServiceStub:
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
     So that no task waits for ever, a pending task gains one level of priority in each
     task.ageing_interval. For example, a task of priority 0 goes before one of priority 2 that
-    became available three or more intervals later. A repeated request_id returns the same claim
-    while that is valid.
+    became available three or more intervals later. From feature level 32, a task that has waited
+    (AddWait) goes before its queued or running descendants, or else queues like a new task. A
+    repeated request_id returns the same claim while that is valid.
     """
     ExtendClaim: _grpc.UnaryUnaryMultiCallable[_task_pb2.ExtendClaimRequest, _task_pb2.ExtendClaimResponse]
     """ExtendClaim restarts the 10 minutes of a claim. It may also store progress for the next
@@ -279,8 +280,9 @@ class TaskServiceAsyncStub(TaskServiceStub):
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
     So that no task waits for ever, a pending task gains one level of priority in each
     task.ageing_interval. For example, a task of priority 0 goes before one of priority 2 that
-    became available three or more intervals later. A repeated request_id returns the same claim
-    while that is valid.
+    became available three or more intervals later. From feature level 32, a task that has waited
+    (AddWait) goes before its queued or running descendants, or else queues like a new task. A
+    repeated request_id returns the same claim while that is valid.
     """
     ExtendClaim: _aio.UnaryUnaryMultiCallable[_task_pb2.ExtendClaimRequest, _task_pb2.ExtendClaimResponse]  # type: ignore[assignment]
     """ExtendClaim restarts the 10 minutes of a claim. It may also store progress for the next
@@ -489,8 +491,9 @@ class TaskServiceServicer:
         """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
         So that no task waits for ever, a pending task gains one level of priority in each
         task.ageing_interval. For example, a task of priority 0 goes before one of priority 2 that
-        became available three or more intervals later. A repeated request_id returns the same claim
-        while that is valid.
+        became available three or more intervals later. From feature level 32, a task that has waited
+        (AddWait) goes before its queued or running descendants, or else queues like a new task. A
+        repeated request_id returns the same claim while that is valid.
         """
 
     def ExtendClaim(
