@@ -70,8 +70,8 @@ def test_the_earlier_maps_of_a_flow_give_its_children_no_priority(log):
         log.suspend(flow)
         log.advance(4 * INTERVAL_MS)
         log.complete(log.take(f"part-{number}"))
-        assert age_of(log, flow := log.take("flow")) == 4
-        flow = sleep(log, flow, f"pause-{number}")
+        assert age_of(log, flow) == 4
+        flow = sleep(log, log.take("flow"), f"pause-{number}")
     start_map(log, flow, "part")
     urgent = log.enqueue("part", priority=1)
     assert log.take("part").task_id == urgent

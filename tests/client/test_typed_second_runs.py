@@ -1,0 +1,189 @@
+"""The run after a race, a wait or a stop: it repeats what it must, and nothing else."""
+
+import asyncio
+import json
+from contextlib import suppress
+
+import pytest
+from gaia.task.v1.task_pb2 import Task
+
+from gaia_grpc.app import After, Mailbox, sleep, step
+from gaia_grpc.client._typed import _local, _mailboxes
+from gaia_grpc.client._typed._function import TaskFunction
+from gaia_grpc.client.jobs import Release, _Suspend
+from tests.client.test_typed_waits import DAY, attempt, race, verdict
+from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
+from tests.support.virtual_time import in_virtual_time
+
+inbox = Mailbox("inbox", str)
+
+
+@pytest.mark.parametrize(("limit_name", "calls"), [("limit-{}", [0, 1]), ("limit", [0])])
+@in_virtual_time
+async def test_a_retry_repeats_an_undone_loser_only_beside_a_new_time_limit(limit_name, calls):
+    store, called = {}, []
+
+    async def ask_model(number):
+        called.append(number)
+        await asyncio.sleep(0.1 if number else 600)
+
+    async def body(number):
+        limit = sleep(limit_name.format(number), 6)
+        [winner] = await race(model=step("model", ask_model, number), limit=limit)
+        if winner == "limit":
+            await step("tell-student", asyncio.sleep, 0.05)
+        if not number:
+            raise TimeoutError
+        return winner
+
+    with pytest.raises(TimeoutError):
+        await attempt(lambda: body(0), store)
+    assert await attempt(lambda: body(1), store) == ("model" if 1 in calls else "limit")
+    assert called == calls
+
+
+async def wrapped(call):
+    try:
+        await call
+    except ConnectionError as error:
+        raise RuntimeError("no summary") from error
+
+
+async def in_group(call):
+    async with asyncio.TaskGroup() as group:
+        group.create_task(call)
+
+
+async def unwrapped(call):
+    await call
+
+
+@pytest.mark.parametrize(
+    ("shape", "has_causes"), [(wrapped, True), (in_group, True), (unwrapped, False)]
+)
+@in_virtual_time
+async def test_a_retry_after_a_wait_repeats_no_inner_step_whose_error_was_caught(shape, has_causes):
+    """Workers up to 0.11.0 stored no causes."""
+    store, calls = {}, []
+
+    async def ask(model):
+        calls.append(model)
+        if calls.count(model) == 1:
+            raise (ValueError if model == "large" else ConnectionError)(model)
+
+    async def summarize():
+        with suppress(ValueError):
+            await step("large", ask, "large")
+        await shape(step("small", ask, "small"))
+
+    async def body():
+        try:
+            await step("summary", summarize)
+        except Exception:
+            await sleep("cool-down", 1)
+            raise
+
+    with pytest.raises(_Suspend):
+        await run_once(body, store)
+    if not has_causes:
+        assert b'"caused_by":["small"],' in store["checkpoint"]
+        store["checkpoint"] = store["checkpoint"].replace(b'"caused_by":["small"],', b"")
+    _local.advance_clock(store)
+    with pytest.raises((RuntimeError, ExceptionGroup, ConnectionError)):
+        await attempt(body, store)
+    await attempt(body, store)
+    assert calls == ["large", "small", "small"]
+
+
+async def run_once(body, store, stop_after_s=None):
+    async def function(_: None) -> None:
+        await body()
+
+    claim = _local.LocalClaim(Task(checkpoint=store.get("checkpoint", b"")), store)
+    if stop_after_s is not None:
+        asyncio.get_running_loop().call_later(stop_after_s, claim.stopping.set)
+    handler = TaskFunction("flow", function, is_flow=True).handler
+    await asyncio.create_task(_local.run_once(handler, claim))
+
+
+async def all_in_group(*branches):
+    async with asyncio.TaskGroup() as group:
+        for each in branches:
+            group.create_task(each)
+
+
+@pytest.mark.parametrize("run_all", [asyncio.gather, all_in_group])
+@in_virtual_time
+async def test_a_stop_during_a_replay_releases_the_flow_with_its_work(run_all):
+    store, mails = {}, []
+
+    async def look_up():
+        with suppress(TimeoutError):
+            await asyncio.wait_for(step("lookup", asyncio.sleep, 600), 6)
+
+    async def remind():
+        await sleep("first", 10)
+        await step("mail", mails.append, "reminder")
+
+    async def body():
+        await run_all(look_up(), remind(), verdict.wait(timeout=30 * DAY))
+
+    with pytest.raises(_Suspend):
+        await run_once(body, store)
+    _local.advance_clock(store)
+    with pytest.raises(Release) as ending:
+        await run_once(body, store, stop_after_s=1)
+    assert (ending.type, mails) == (Release, [])
+    with pytest.raises(_Suspend):
+        await run_once(body, store)
+    assert mails == ["reminder"]
+
+
+@in_virtual_time
+async def test_a_flow_reads_on_at_its_mailbox_warning_while_a_watch_reads_children(monkeypatch):
+    async def slow_watch(children, group):
+        async with children._reading:
+            await asyncio.sleep(1 if group == "verdict//signal" else 0)
+        await asyncio.Event().wait()
+
+    async def body():
+        messages = [await inbox.next(timeout=DAY) for _ in range(4)]
+        await sleep("pause", 1)  # or the waits of these messages would wake the flow again
+        stop = asyncio.create_task(verdict.wait(timeout=2 * DAY))
+        await step("answer", asyncio.sleep, 0.5)
+        messages.append(await inbox.next(timeout=DAY))
+        stop.cancel()
+        return messages
+
+    monkeypatch.setattr(_mailboxes, "MAX_MESSAGES", 5)
+    monkeypatch.setattr(_local.LocalChildren, "wait_for_end", slow_watch)
+    store, sent = {}, [*"abcd", After(60, "e")]
+    assert await attempt(body, store, signals={inbox: sent}) == list("abcde")
+    assert store["now_ms"] == 60_000
+
+
+@in_virtual_time
+async def test_a_message_from_the_start_of_a_local_run_turns_no_step_into_a_map():
+    store, calls = {}, []
+
+    async def call(name):
+        calls.append(name)
+        if name == "photo":
+            raise LookupError
+
+    async def chat():
+        await step("greet", call, "greet")
+        await inbox.next(timeout=600)
+
+    async def photo():
+        with suppress(LookupError):
+            await step("photo", call, "photo")
+
+    async def body():
+        await asyncio.gather(chat(), step("profile", call, "profile"), photo())
+        await sleep("pause", 1)
+
+    await attempt(body, store, signals={inbox: ["hello"]})
+    assert sorted(calls) == ["greet", "photo", "profile"]
+    lines = map(json.loads, store["checkpoint"].splitlines())
+    assert all("//" in each["name"] for each in lines if each.get("event") == "map")
