@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from gaia_grpc.config import ConsensusConfig, LimitsConfig, load_peer_config
+from gaia_grpc.config.saved import FILE_NAME, save_options
 from gaia_grpc.errors import ConfigError
 
 FLAGS: dict[str, object] = {
@@ -214,3 +215,13 @@ def test_files_that_are_wrong_are_named(tmp_path: Path, text: str, message: str)
 def test_a_file_that_is_not_there(tmp_path: Path) -> None:
     with pytest.raises(ConfigError, match="can't be read: No such file"):
         load(config_file=tmp_path / "none.toml")
+
+
+def test_timers_are_held_for_one_start_and_never_with_an_engine(tmp_path):
+    assert not load().hold_timers
+    assert load(environ={"GAIA_HOLD_TIMERS": "true"}).hold_timers
+    save_options(load({**FLAGS, "data_dir": str(tmp_path), "hold_timers": True}))
+    assert "hold_timers" not in (tmp_path / FILE_NAME).read_text()
+    streamed = {"node_id": "n1", "listen": "127.0.0.1:1", "engine": "nats://127.0.0.1", "cell": "a"}
+    with pytest.raises(ConfigError, match="--engine and --hold-timers exclude each other"):
+        load({**streamed, "hold_timers": True})

@@ -61,6 +61,8 @@ class PeerConfig:
     """Name or address of this machine, from which a secure peer derives its addresses."""
     settings: tuple[tuple[str, str], ...] = ()
     """First values of replicated settings, sorted by name; used only to create a cluster."""
+    hold_timers: bool = False
+    """Whether no timer fires while this peer leads; only for the repair after a bug in a timer."""
     log_level: str = "info"
     log_format: str = "text"
     """`text` or `json`."""
@@ -163,6 +165,8 @@ def _check_stream_options(config: PeerConfig) -> None:
             raise ConfigError(
                 f"--engine and {flag} exclude each other: peers meet on the servers of the engine"
             )
+    if config.hold_timers:
+        raise ConfigError("--engine and --hold-timers exclude each other: reads would fire timers")
     if config.tls_cert and not config.data_dir:
         raise ConfigError("--tls-cert needs a secure peer: add --secure")
 

@@ -53,6 +53,7 @@ NAMES = [
     "peers",
     "backup",
     "restore",
+    "repair",
 ]
 
 

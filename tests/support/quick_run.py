@@ -72,7 +72,7 @@ SUBJECTS = {
     "coordination": (
         "test_coordination", "test_determinism", "test_durability", "test_joining",
         "test_leadership", "test_membership", "test_rolling_restart", "test_secure_cluster",
-        "test_full_disks", "test_starting_peer",
+        "test_full_disks", "test_starting_peer", "test_repair",
     ),
     "task_queue": (
         "test_bursts", "test_complaints", "test_concurrent_claims", "test_locks",

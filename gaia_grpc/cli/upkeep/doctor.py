@@ -49,6 +49,7 @@ from gaia_grpc.cli.upkeep.peers import (
 )
 from gaia_grpc.cli.upkeep.people import check_people
 from gaia_grpc.cli.upkeep.queue import check_queue
+from gaia_grpc.cli.upkeep.stopped_peers import check_log, check_timers
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.errors import ConfigError
 
@@ -66,7 +67,11 @@ def doctor(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     data_dir: Annotated[
         Path | None,
-        typer.Option("--data-dir", metavar="DIR", help="Measure the disk of this directory too."),
+        typer.Option(
+            "--data-dir",
+            metavar="DIR",
+            help="Measure the disk of this directory too; after an outage, also check its log.",
+        ),
     ] = None,
     backups: Annotated[
         Path | None,
@@ -124,15 +129,18 @@ def _check_all(
         time.sleep(STUCK_PAUSE_S)
         return peer_statuses(living, timeout_s)
 
+    is_writable = any(each.writable for each in answers.values() if each)
+    if not is_writable:
+        yield from check_log(data_dir)
     stuck = [] if silent else find_stuck(answers, ask_again)
     yield from check_peers(answers, began_ms, ended_ms, misdated, stuck)
+    yield from check_timers(answers)
     if not stuck:
         yield from check_slow(find_slow(answers, ask_again))
     if any(each.engine == "jetstream" for each in answers.values() if each):
         yield check_nats(nats_config)
     if credentials is not None:
         yield from check_certificates(living, credentials, now)
-    is_writable = any(each.writable for each in answers.values() if each)
     if is_writable:
         yield from check_memory(living, [each for each in answers.values() if each], timeout_s)
         yield from run_async(check_queue(living, timeout_s))

@@ -33,6 +33,7 @@ LEAST_FREE_BYTES = 2_000_000_000
 FIRST_RELEASE_LEVEL = 3
 STUCK_LOOKS = 12
 STUCK_PAUSE_S = 0.25
+BUG_STEPS = "docs/operators/recovery.md#a-bug-has-stopped-the-peers"
 
 
 def release_of(version: str, feature_level: int) -> str:
@@ -150,6 +151,7 @@ def _check_leader(answers: Answers, living: Living, stuck: Sequence[str]) -> Fin
         text = f"no leader accepts writes; start the peers at {', '.join(silent) or 'all machines'}"
         if not living:
             text += f"; {NO_HEALTHY_PEER}"
+        text += f"; if their logs say `apply_failed`, see {BUG_STEPS}"
         if any(answer.engine == "jetstream" for answer in living):
             text = "no peer accepts writes; start the NATS servers, or see the peers' logs for why"
         return Finding("peers", False, "; ".join((text, *routes)))

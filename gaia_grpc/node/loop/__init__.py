@@ -16,4 +16,5 @@ writer.py        the thread that writes the log to disk
 apply_lag.py     notices that a follower applies the log too late
 disk_watch.py    notices that this disk, or a majority of disks, stores nothing
 applier.py       applies committed entries, and answers the callers that wait for them
+apply_failure.py  logs an entry that can't be applied, without users' data
 """

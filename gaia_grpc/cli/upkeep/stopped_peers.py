@@ -1,0 +1,56 @@
+"""Checks for a bug that has stopped the peers, and for a repair that is not finished."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+from gaia_grpc.cli.upkeep.finding import Finding
+from gaia_grpc.cli.upkeep.peers import BUG_STEPS, Answers
+from gaia_grpc.common.credentials import VARIABLE
+from gaia_grpc.errors import GaiaError, StartupError
+
+ATTEMPTS = 6
+PAUSE_S = 0.5
+"""A peer that systemd restarts again and again locks its directory for part of the time."""
+
+
+def check_log(data_dir: Path | None) -> Iterator[Finding]:
+    """Replays the log of this machine's peer, if that is stopped; says nothing if it applies.
+
+    Without `data_dir` it tries the folder of the credentials, where a secure peer has written them.
+    """
+    if data_dir is None and os.environ.get(VARIABLE):
+        data_dir = Path(os.environ[VARIABLE]).parent
+    if data_dir is None or not os.path.isfile(data_dir / "raft.db"):
+        return
+    from gaia_grpc.repair import find_failure
+
+    subject = f"log in {data_dir}"
+    for attempts_left in reversed(range(ATTEMPTS)):
+        try:
+            failure = find_failure(data_dir)
+        except GaiaError as error:
+            if attempts_left and isinstance(error, StartupError):
+                time.sleep(PAUSE_S)
+                continue
+            yield Finding(subject, True, f"not checked: {error.message}", warning=True)
+            return
+        if failure is not None:
+            text = (
+                f"the peer stops at entry {failure.entry.term}/{failure.entry.index} at every "
+                f"start ({failure.error.message}): keep the data directories, and see {BUG_STEPS}"
+            )
+            yield Finding(subject, False, text)
+        return
+
+
+def check_timers(answers: Answers) -> Iterator[Finding]:
+    if held := sorted(each.node_id for each in answers.values() if each and each.holds_timers):
+        text = (
+            f"held at {', '.join(held)}, so nothing expires or is retried: finish the steps of "
+            f"{BUG_STEPS}, and restart without --hold-timers"
+        )
+        yield Finding("timers", False, text)

@@ -1,0 +1,267 @@
+"""`gaia repair` blanks one failing entry or refuses, and `gaia doctor` points to it."""
+
+import json
+import shlex
+from dataclasses import replace
+
+import pytest
+
+from gaia_grpc import repair
+from gaia_grpc.cli.commands import make_program
+from gaia_grpc.cli.main import main
+from gaia_grpc.cli.upkeep import stopped_peers
+from gaia_grpc.common.credentials import VARIABLE
+from gaia_grpc.raft.types import EntryKind
+from gaia_grpc.state.base.catching_up import CatchingUp
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.state.base.failure import command_failed
+from gaia_grpc.state.machine import StateMachine
+from gaia_grpc.storage.directory import DataDirectory
+from tests.state.harness import Log
+from tests.support.buggy_peer import STUDENT, plant
+from tests.support.failed_log import HARMLESS, POISONED, TERM, FailedLog, files_of, stored
+from tests.support.ports import free_port
+
+
+@pytest.fixture
+def failed(tmp_path, monkeypatch):
+    plant(monkeypatch.setattr)
+    return FailedLog(tmp_path)
+
+
+@pytest.fixture
+def run(failed, capsys):
+    def run(index, *flags, term=TERM):
+        code = main(["repair", f"{term}/{index}", "--data-dir", str(failed.path), *flags])
+        return code, "".join(capsys.readouterr())
+
+    return run
+
+
+@pytest.fixture
+def refusal(failed, run):
+    """Returns the message of a repair that fails and changes nothing, even with --yes."""
+
+    def refusal(index):
+        before = files_of(failed.store())
+        code, said = run(index, "--yes")
+        assert (code, files_of(failed.path)) == (1, before), said
+        return said
+
+    return refusal
+
+
+def test_without_yes_it_names_the_sender_and_changes_no_byte(failed, run):
+    index = failed.add(**POISONED, principal="lms", client_id="c-1")
+    before = files_of(failed.store())
+    code, said = run(index)
+    assert (code, files_of(failed.path)) == (0, before)
+    assert "nothing was changed" in said
+    assert "enqueue_tasks came from lms" in said
+    assert STUDENT not in said
+    assert "--hold-timers" not in said
+
+
+def test_only_that_entry_changes_and_a_second_run_changes_nothing(failed, run):
+    index = failed.add(**POISONED)
+    failed.add(**HARMLESS, after_ms=10_000)
+    failed.add(term=TERM + 1, kind=EntryKind.NOOP)
+    before = stored(failed.store())
+    code, said = run(index, "--yes")
+    assert (code, f"blanked {TERM}/{index}" in said) == (0, True)
+    entries = failed.entries
+    entries[index - 1] = replace(entries[index - 1], kind=EntryKind.NOOP, data=b"")
+    assert stored(failed.path) == replace(before, entries=tuple(entries))
+    files = files_of(failed.path)
+    assert run(index, "--yes", "--json") == (0, run(index, "--json")[1])
+    assert json.loads(run(index, "--json")[1]) == {"fails": False, "blanked": False}
+    assert files_of(failed.path) == files
+
+
+@pytest.mark.parametrize(("term", "further"), [(TERM, 1), (TERM + 1, 0)])
+def test_a_peer_that_lacks_the_entry_stays_as_it_is(failed, run, term, further):
+    index = failed.add(**POISONED)
+    before = files_of(failed.store())
+    code, said = run(index + further, "--yes", term=term)
+    assert (code, "nothing to change" in said, files_of(failed.path)) == (0, True, before)
+
+
+def test_it_refuses_an_entry_that_applies(failed, refusal):
+    index = failed.add(**HARMLESS)
+    failed.add(**POISONED)
+    assert "can apply that entry" in refusal(index)
+
+
+def test_it_refuses_an_entry_that_a_snapshot_has(failed, refusal):
+    assert "has a snapshot" in refusal(failed.snapshot.index)
+
+
+def test_it_refuses_if_an_earlier_entry_fails(failed, refusal):
+    first = failed.add(**POISONED)
+    assert f"fails earlier, at entry {TERM}/{first}" in refusal(failed.add(**POISONED))
+
+
+@pytest.mark.parametrize("later", [{"term": TERM + 1}, {"after_ms": 10_001}])
+def test_it_refuses_if_the_cluster_went_on(failed, refusal, later):
+    index = failed.add(**POISONED)
+    failed.add(**HARMLESS)
+    failed.add(**HARMLESS, **later)
+    assert f"went on after that entry, as entry {index + 2} shows" in refusal(index)
+
+
+UNKNOWN = b"\xfa\x3f\x00"
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {},
+        {"raise_feature_level": {"level": FEATURE_LEVEL + 1}},
+        {"bundle": {"commands": [UNKNOWN]}},
+        {"add_piece": {"data": UNKNOWN, "last": True}},
+        {
+            "merged_calls": {
+                "bodies": [UNKNOWN],
+                "request_ids": [""],
+                "digests": [b""],
+                "numbers": [0],
+            }
+        },
+    ],
+    ids=["unknown", "level", "bundle", "pieces", "merged"],
+)
+def test_it_refuses_an_entry_of_a_newer_version(failed, refusal, fields):
+    assert "a newer version may have applied it" in refusal(failed.add(**fields))
+
+
+def test_it_refuses_if_memory_ran_out(failed, refusal, monkeypatch):
+    run = StateMachine._run
+
+    def run_out(*arguments):
+        try:
+            return run(*arguments)
+        except KeyError:
+            raise MemoryError from None
+
+    monkeypatch.setattr(StateMachine, "_run", run_out)
+    assert "memory ran out" in refusal(failed.add(**POISONED))
+
+
+def test_it_refuses_a_bug_in_erasing(failed, refusal, monkeypatch):
+    monkeypatch.setattr(CatchingUp, "erase_expired", lambda self: {}[STUDENT])
+    said = refusal(failed.add(advance_time={}))
+    assert ("only a fixed version helps" in said, STUDENT in said) == (True, False)
+
+
+def test_it_refuses_a_peer_that_runs_or_has_run_during_the_check(failed, run, monkeypatch):
+    index = failed.add(**POISONED)
+    running = DataDirectory.open(failed.store(), "n1")
+    code, said = run(index, "--yes")
+    running.close()
+    assert (code, "stop the peer first" in said) == (1, True)
+    monkeypatch.setattr(
+        repair, "_check_cause", lambda error: DataDirectory.open(failed.path, "n1").close()
+    )
+    code, said = run(index, "--yes")
+    assert (code, "has run during the check" in said) == (1, True)
+    assert list(stored(failed.path).entries) == failed.entries
+
+
+def test_wrong_arguments_are_named(failed, run):
+    assert run("x") == (2, f"error: '{TERM}/x' is not TERM/INDEX, as in 2/167\n")
+    code, said = run(5, "--yes")
+    assert (code, "no data directory" in said, failed.path.exists()) == (1, True, False)
+
+
+def test_after_a_timer_it_prints_the_command_that_removes_the_record(failed, run):
+    task_id = failed.log.enqueue(deadline_ms=500)
+    index = failed.add(advance_time={}, after_ms=500)
+    failed.store()
+    assert f"--hold-timers\nthen run:  gaia tasks cancel {task_id}\n" in run(index)[1]
+    assert json.loads(run(index, "--json", "--yes")[1]) == {
+        "fails": True,
+        "blanked": True,
+        "command": "advance_time",
+        "sender": "",
+        "timer": "deadline.task:3",
+        "holdTimers": True,
+        "removalCommand": f"gaia tasks cancel {task_id}",
+    }
+
+
+def removal_command(kind, key):
+    error = command_failed(1, "advance_time", "", KeyError(), (kind, key))
+    return repair.Failure(None, error).removal_command
+
+
+def parsed(words):
+    """Returns the name of a command, and its arguments as the program parses them."""
+    command, names = make_program(words[1]), []
+    for word in words[1:]:
+        if not hasattr(command, "get_command"):
+            break
+        command = command.get_command(None, word)
+        names.append(word)
+    return " ".join(names), command.make_context("gaia", words[1 + len(names) :]).params
+
+
+def test_each_printed_command_removes_its_timer():
+    log = Log()
+    session_id = log.register("worker")
+    log.enqueue()
+    log.claim(session_id)
+    log.enqueue(delay_ms=9_000)
+    log.enqueue(deadline_ms=9_000)
+    log.do(put_schedule={"name": "-night", "task": {"task_type": "a"}, "cron": "0 3 * * *"})
+    lock = log.do(acquire_lock={"name": "a b;c", "holder": "h", "lease_ms": 9_000}).lock.lock
+
+    def timers():
+        return [each[1:] for each in log.machine._context.timers.live()]
+
+    kinds = ["task.claim", "task.available", "deadline.task", "schedule", "lock.lease"]
+    for kind in (*kinds, "session.health"):
+        [timer] = [each for each in timers() if each[0] == kind]
+        text = removal_command(*timer).replace("HOLDER", "h")
+        name, given = parsed(shlex.split(text.replace("TOKEN", str(lock.fencing_token))))
+        if name == "tasks cancel":
+            log.do(cancel_task={"task_id": given["task_id"]})
+        elif name == "schedules pause":
+            log.do(set_schedule_paused={"name": given["name"], "paused": True})
+        elif name == "locks release":
+            body = {"name": given["name"], "holder": given["holder"]}
+            log.do(release_lock={**body, "fencing_token": given["token"]})
+        else:
+            log.do(deregister_session=json.loads(shlex.split(text)[-1]))
+        assert timer not in timers()
+    assert removal_command("place", STUDENT) == ""
+
+
+def test_the_doctor_finds_the_entry_and_changes_nothing(failed, capsys):
+    index = failed.add(**POISONED)
+    before = files_of(failed.store())
+    [finding] = stopped_peers.check_log(failed.path)
+    assert files_of(failed.path) == before
+    words = ["doctor", "--cluster", f"127.0.0.1:{free_port()}", "--timeout", "0.1"]
+    assert main([*words, "--data-dir", str(failed.path)]) == 1
+    first, second = capsys.readouterr().out.splitlines()[:2]
+    assert first == finding.line()
+    assert first.startswith(f"FIX  log in {failed.path}: the peer stops at entry {TERM}/{index} ")
+    assert ("recovery.md#a-bug" in first, STUDENT in first) == (True, False)
+    assert "if their logs say `apply_failed`, see docs/operators/recovery.md" in second
+
+
+def test_the_doctor_looks_beside_the_credentials_and_waits_for_the_lock(failed, monkeypatch):
+    failed.add(**POISONED)
+    running = DataDirectory.open(failed.store(), "n1")
+    monkeypatch.setenv(VARIABLE, str(failed.path / "operator.json"))
+    monkeypatch.setattr(stopped_peers, "PAUSE_S", 0)
+    [finding] = stopped_peers.check_log(None)
+    assert (finding.well, finding.warning, "in use" in finding.text) == (True, True, True)
+    monkeypatch.setattr(stopped_peers.time, "sleep", lambda _: running.close())
+    [finding] = stopped_peers.check_log(None)
+    assert not finding.well
+
+
+def test_the_doctor_says_nothing_of_a_log_that_applies_or_is_missing(failed):
+    assert list(stopped_peers.check_log(failed.path)) == []
+    assert list(stopped_peers.check_log(failed.store())) == []
