@@ -5,6 +5,7 @@ import shlex
 from dataclasses import replace
 
 import pytest
+from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc import repair
 from gaia_grpc.cli.commands import make_program
@@ -15,6 +16,7 @@ from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.base.failure import command_failed
+from gaia_grpc.state.base.timers import Timers
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.storage.directory import DataDirectory
 from tests.state.harness import Log
@@ -56,7 +58,8 @@ def test_without_yes_it_names_the_sender_and_changes_no_byte(failed, run):
     before = files_of(failed.store())
     code, said = run(index)
     assert (code, files_of(failed.path)) == (0, before)
-    assert "nothing was changed" in said
+    assert f"applying entry {index} (enqueue_tasks) failed: KeyError\nnothing was changed" in said
+    assert "stop that program" in said
     assert "enqueue_tasks came from lms" in said
     assert STUDENT not in said
     assert "--hold-timers" not in said
@@ -177,7 +180,9 @@ def test_after_a_timer_it_prints_the_command_that_removes_the_record(failed, run
     task_id = failed.log.enqueue(deadline_ms=500)
     index = failed.add(advance_time={}, after_ms=500)
     failed.store()
-    assert f"--hold-timers\nthen run:  gaia tasks cancel {task_id}\n" in run(index)[1]
+    said = run(index)[1]
+    assert "the timer deadline.task:3 failed" in said
+    assert f"--hold-timers\nthen run:  gaia tasks cancel {task_id}\nthen restart each" in said
     assert json.loads(run(index, "--json", "--yes")[1]) == {
         "fails": True,
         "blanked": True,
@@ -187,6 +192,18 @@ def test_after_a_timer_it_prints_the_command_that_removes_the_record(failed, run
         "holdTimers": True,
         "removalCommand": f"gaia tasks cancel {task_id}",
     }
+
+
+def test_timers_stay_held_if_no_record_is_to_blame(failed, run, monkeypatch):
+    def fire_with_bug(*_):
+        raise KeyError
+
+    monkeypatch.setattr(Timers, "fire_due", fire_with_bug)
+    index = failed.add(advance_time={})
+    failed.store()
+    said = run(index)[1]
+    assert "keep timers held until you have a fixed version" in said
+    assert ("then run" in said, "the timer " in said) == (False, False)
 
 
 def removal_command(kind, key):
@@ -234,6 +251,7 @@ def test_each_printed_command_removes_its_timer():
             log.do(deregister_session=json.loads(shlex.split(text)[-1]))
         assert timer not in timers()
     assert removal_command("place", STUDENT) == ""
+    assert removal_command("schedule", "night") == "gaia schedules pause night"
 
 
 def test_the_doctor_finds_the_entry_and_changes_nothing(failed, capsys):
@@ -262,6 +280,16 @@ def test_the_doctor_looks_beside_the_credentials_and_waits_for_the_lock(failed, 
     assert not finding.well
 
 
-def test_the_doctor_says_nothing_of_a_log_that_applies_or_is_missing(failed):
+def test_the_doctor_says_nothing_of_a_log_that_applies_or_is_missing(failed, monkeypatch):
+    monkeypatch.delenv(VARIABLE, raising=False)
+    assert list(stopped_peers.check_log(None)) == []
     assert list(stopped_peers.check_log(failed.path)) == []
     assert list(stopped_peers.check_log(failed.store())) == []
+
+
+def test_the_doctor_names_the_peers_that_hold_timers():
+    free = cluster_pb2.GetStatusResponse(node_id="n1")
+    held = cluster_pb2.GetStatusResponse(node_id="n2", holds_timers=True)
+    assert list(stopped_peers.check_timers({"a": free, "c": None})) == []
+    [finding] = stopped_peers.check_timers({"a": free, "b": held, "c": None})
+    assert finding.line().startswith("FIX  timers: held at n2, so")

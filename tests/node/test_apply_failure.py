@@ -7,6 +7,7 @@ import structlog
 
 from gaia_grpc.errors import ConfigurationRefusedError
 from gaia_grpc.node.loop.applier import Applier
+from gaia_grpc.node.loop.apply_failure import MAX_EXCEPTIONS
 from gaia_grpc.node.topics import TopicBoard
 from gaia_grpc.raft.types import Entry, EntryKind
 from gaia_grpc.state.base.commands import stamp
@@ -92,6 +93,22 @@ def test_a_bug_after_the_command_is_logged_in_the_same_way(place, monkeypatch):
     monkeypatch.setattr(getattr(log.machine, place[0]), place[1], bug)
     event, _ = fail(log, advance_time={})
     assert (event["command"], "in bug" in event["exception"]) == ("advance_time", True)
+
+
+def test_an_unknown_command_is_logged_with_its_entry():
+    event, _ = fail(Log())
+    assert (event["command"], "in _decode" in event["exception"]) == ("unknown", True)
+
+
+def test_a_chain_of_exceptions_without_an_end_is_cut(monkeypatch):
+    def circular_bug():
+        error = KeyError()
+        raise error from error
+
+    log = Log()
+    monkeypatch.setattr(log.machine._tasks, "end_entry", circular_bug)
+    event, _ = fail(log, advance_time={})
+    assert event["exception"].count("\nKeyError") == MAX_EXCEPTIONS
 
 
 async def test_a_leader_that_holds_timers_fires_none_and_removes_no_peer(tmp_path):
