@@ -22,6 +22,8 @@ The main folders, with what is real and what is simulated in each:
 - sim/: Whole clusters in memory. A seed controls network, disk and clock. In `model_work.py`, it
   controls simulated workers and their provider, which use the real state machine.
   `queue_controls.py` does the same for schedules, output, pauses and bulk actions.
+- swarm/: `make swarm`. Random requests through the real services into the state machine, in
+  virtual time and without Raft.
 - year/: Three real peers in one process through a school year, with nights, holidays and restores.
   The test moves the clock. `GAIA_LONG=1` runs 240 days instead of 20, and every case of wrong
   clocks; `-rP` shows the sizes by month.

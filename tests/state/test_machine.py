@@ -155,3 +155,10 @@ def test_founding_happens_once() -> None:
     empty = Log(found=False)
     assert empty.machine.cluster_id == ""
     assert empty.refuse(found_cluster={}).field == "cluster_id"
+
+
+def test_another_result_gives_another_hash() -> None:
+    one, two = Log(), Log(("task.max_retries", "2"))
+    for log in (one, two):
+        log.enqueue()
+    assert one.machine.state_hash() != two.machine.state_hash()

@@ -53,6 +53,7 @@ LONGEST = (
     "tests/systemd/",
     "tests/deploy/test_installed.py",
     "tests/year/",
+    "tests/swarm/",
     "tests/e2e/test_conformance.py",
     "tests/web/sets/two_lessons/",
     "tests/web/sets/test_lesson_pages.py",

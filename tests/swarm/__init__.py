@@ -23,4 +23,5 @@ accepted.py  counts the accepted commands, and lists those that need not be
 shrinking.py removes the steps that a fault does not need
 search.py    runs many seeds, and reports
 stdlib.py    the virtual clock and seeded entropy
+planted.py   runs the tester on a product with a bug, to test the tester
 """

@@ -30,16 +30,19 @@ def parse_arguments():
     add("--first", type=int, help="the first seed (default: a random one)")
     add("--area", choices=AREAS, help="only this area (default: each seed chooses one)")
     add("--seed", type=int, help="run only this seed, shrink its faults, and print the calls")
-    add("--exitfirst", action="store_true", help="stop at the first fault")
+    add(
+        "--until",
+        metavar="TEXT",
+        help="stop at a fault whose name has this text, which may be empty",
+    )
     add("--cover", action="store_true", help="stop once each command was accepted, or else fail")
     add("--counts", action="store_true", help="print the outcomes of each RPC and command")
     return parser.parse_args()
 
 
-def main():
-    options = parse_arguments()
-    stdlib.replace_before_imports()
-    from tests.swarm.accepted import missing
+def main(options):
+    """Returns whether it has failed. `stdlib` must be replaced before the product is imported."""
+    from tests.swarm.accepted import missing, needless_exceptions
     from tests.swarm.plan import Plan
     from tests.swarm.search import Search, explain
 
@@ -55,7 +58,9 @@ def main():
     search = Search(options.area)
     for seed in islice(count(first), options.seeds):
         search.run(seed)
-        if search.cpu_s >= cpu_s or (options.exitfirst and search.faults):
+        if search.cpu_s >= cpu_s:
+            break
+        if options.until is not None and any(options.until in name for name in search.faults):
             break
         if options.cover and not missing(search.accepted):
             break
@@ -64,8 +69,12 @@ def main():
     search.print_summary()
     if never := missing(search.accepted):
         print("never accepted:", *never)
+    if options.cover and (outdated := needless_exceptions(search.accepted)):
+        print("remove from NEVER_ACCEPTED:", *outdated)
+        return True
     return bool(search.faults or (options.cover and never))
 
 
 if __name__ == "__main__":
-    sys.exit(int(main()))
+    stdlib.replace_before_imports()
+    sys.exit(int(main(parse_arguments())))

@@ -29,3 +29,7 @@ def count_accepted(counts, command, result):
 def missing(counts):
     """Returns the declared commands that were never accepted, and have no reason for it."""
     return [name for name in COMMANDS if not counts[name] and name not in NEVER_ACCEPTED]
+
+
+def needless_exceptions(counts):
+    return [name for name in NEVER_ACCEPTED if counts[name] or name not in COMMANDS]

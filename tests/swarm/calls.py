@@ -44,9 +44,10 @@ class Calls:
         return self.build(*getattr(self._users, action)())
 
     def build(self, name, fields):
-        request = RPCS[name].request(**fields)
-        if hasattr(request, "request_id") and self._users.may("request ids", (0, 0.5, 1)):
-            request.request_id = self._users.fresh("r")
+        users, request = self._users, RPCS[name].request(**fields)
+        if hasattr(request, "request_id") and users.may("request ids", (0, 0.5, 1)):
+            reuses_ids = users.preference("reuses ids", lambda draw: draw.random() < 0.03)
+            request.request_id = f"r{users.draw.randrange(50)}" if reuses_ids else users.fresh("r")
         return name, request
 
     def school(self):

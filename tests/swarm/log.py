@@ -79,9 +79,9 @@ class Log:
         if kind == EntryKind.COMMAND:
             count_accepted(self.accepted, data, result)
         self.stamp_ms = max(self.stamp_ms, self.machine.stamp_ms)
-        self.topics.touch(self.machine.take_touched())
+        self.topics.touch(touched := self.machine.take_touched())
         if self.twin is not None:
-            self._apply_to_twin(index, kind, data, result)
+            self._apply_to_twin((index, kind, data), result, touched)
         if self._slow_snapshot is not None:
             self._continue_snapshot(1 + index % 3)
         return Applied(1, index, result)
@@ -93,18 +93,24 @@ class Log:
             self.note(fault_of(fault_kind, error))
             raise Stopped from None
 
-    def _apply_to_twin(self, index, kind, data, expected):
-        result = self._apply(self.twin, "apply after a reload", index, kind, data)
-        self.twin.take_touched()
+    def _apply_to_twin(self, entry, expected, touched):
+        result = self._apply(self.twin, "apply after a reload", *entry)
+        twin_touched = self.twin.take_touched()
         if result != expected:
-            name = command_pb2.Command.FromString(data).WhichOneof("body")
             field, text = difference(command_pb2.CommandResult, expected, result)
-            self.note(Fault("twin", f"result of {name} in {field}", text))
+            self.note(Fault("twin", f"result of {_name_of(entry)} in {field}", text))
+        elif twin_touched != touched:
+            text = f"{touched}\nbut the twin has {twin_touched}"
+            self.note(Fault("twin", f"topics of {_name_of(entry)}", text), stops=False)
         elif self.twin.next_due_ms() != self.machine.next_due_ms():
-            ours, theirs = self.timers(), self.twin._context.timers.live()
-            kinds = [each[1] for each in sorted({*ours} ^ {*theirs})]
-            text = f"at {self.machine.elapsed_ms}: {ours[:5]}\nbut the twin has {theirs[:5]}"
-            self.note(Fault("twin", f"timer {kinds[:1]}", text), stops=False)
+            self._compare_timers()
+
+    def _compare_timers(self):
+        ours, theirs = self.timers(), self.twin._context.timers.live()
+        if ours != theirs:
+            odd = [each for each in (*ours, *theirs) if (each in ours) != (each in theirs)]
+            text = f"at {self.machine.elapsed_ms}, only one of them has {odd[:5]}"
+            self.note(Fault("twin", f"timer {odd[0][1] if odd else 'order'}", text), stops=False)
             self.twin = None
 
     # --- queries
@@ -148,6 +154,7 @@ class Log:
             self.note(fault_of("snapshot", error))
             return
         self.handled_bytes += 4 * len(whole)
+        self._check_timers()
         if theirs != whole:
             where, text = snapshot_difference(whole, theirs)
             self.note(Fault("twin", f"snapshot in {where}", text), stops=False)
@@ -158,6 +165,17 @@ class Log:
                 self.twin = decoder.finish()
             except Exception as error:
                 self.note(fault_of("reload", error))
+                return
+            self._compare_timers()
+
+    def _check_timers(self):
+        """A reloaded timer gets another serial number, so that must never decide the order."""
+        counts = Counter((kind, key) for _, kind, key in self.timers())
+        for (kind, key), count in counts.items():
+            if count > 1:
+                self.note(Fault("timer set twice", kind, f"for {key}"), stops=False)
+        if self.twin is not None:
+            self._compare_timers()
 
     def _continue_snapshot(self, records):
         encoder, taken, whole = self._slow_snapshot
@@ -171,3 +189,8 @@ class Log:
             self._slow_snapshot = None
             if (slow := b"".join(taken)) != whole:
                 self.note(Fault("slow snapshot", *snapshot_difference(whole, slow)), stops=False)
+
+
+def _name_of(entry):
+    _, _, data = entry
+    return command_pb2.Command.FromString(data).WhichOneof("body")

@@ -8,7 +8,7 @@ from gaia_grpc.state.base.commands import DOORS_LEVEL, FEATURE_LEVEL, FIRST_LEVE
 from tests.swarm.groups import ANYWHERE, AREAS, GROUPS, RARE
 
 UPGRADES = (["upgrade"], ["upgrade"], ["upgrade", "upgrade"], ["restore", "upgrade"])
-"""A history that starts at an earlier level has one of these, in any order."""
+"""A history that starts at an earlier level has the steps of one of these."""
 
 
 class Step(NamedTuple):
@@ -69,6 +69,8 @@ class Plan:
         count = draw.choice((100, 200) if self._is_narrow else (150, 150, 300, 300, 1_000))
         actions = draw.choices(list(self.weights), list(self.weights.values()), k=count)
         if self.level < FEATURE_LEVEL:
-            for action in draw.choice(UPGRADES):
-                actions.insert(draw.randrange(count), action)
+            position = count
+            for action in reversed(draw.choice(UPGRADES)):
+                position = draw.randrange(position or 1)
+                actions.insert(position, action)
         return [Step(action, number) for number, action in enumerate(actions, 2)]

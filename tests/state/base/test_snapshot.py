@@ -20,7 +20,6 @@ from gaia_grpc.state.machine import StateMachine
 from tests.state.harness import Log
 from tests.state.locks.lock_log import lock_log
 from tests.state.metrics import scenario
-from tests.state.replay_hash import mixed_log
 from tests.state.snapshot_checks import (
     Entries,
     busy_log,
@@ -38,7 +37,6 @@ ROOT = Path(__file__).resolve().parents[3]
 
 LOGS: dict[str, Callable[[int], Log]] = {
     "busy": busy_log,
-    "mixed": lambda seed: mixed_log(seed, 250),
     "lesson": lambda seed: scenario.run(seed, 120),
     "locks": lambda seed: lock_log(seed, 250),
 }
@@ -172,7 +170,7 @@ def test_no_two_timers_differ_in_their_serial_numbers_alone(name: str) -> None:
 
 
 def test_a_hash_is_known_from_the_snapshot_on() -> None:
-    entries = mixed_log(1, 50).entries
+    entries = busy_log(1, 50).entries
     machine = machine_of(entries)
     twin = restored(whole(machine))
     newest = machine.applied_index
