@@ -14,8 +14,8 @@
                     answers.json
 
 and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `waits.py`, `mailboxes.py`,
-`open_alerts.py`, `listing.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers that
-open a record get the clock of its end, `wall_ms` in its answers.
+`long_flows.py`, `open_alerts.py`, `listing.py`, `doors.py` and `machine.py` add. Each CA lasts a
+century. Peers that open a record get the clock of its end, `wall_ms` in its answers.
 
 A record contains:
 
@@ -29,6 +29,7 @@ A record contains:
 - open alerts of each pattern, and waiting flows that have caught errors;
 - sleeping flows, early signals, the callers who own them, and alerts whose severity has fallen;
 - unread messages, races of waits, callers who follow a type, and students who were listed twice;
+- patched flows, woken flows with and without a fair key, kept losers of races, and paused sets;
 - a machine set up by `gaia init`, and the release's code.
 
 Older records omit features that their release did not have. No record contains a complete exchange
@@ -50,7 +51,7 @@ To record a release:
 3. Run these commands on Linux, in a checkout of the release with its own .venv, and commit the new
    files:
 
-    python -m tests.compat.record 0.10.0    # the version; takes some minutes, and writes about 3 MB
+    python -m tests.compat.record 0.11.0    # the version; takes some minutes, and writes about 3 MB
     make proto-image                        # the contracts that `buf breaking` compares with
 
 4. Add the hashes of changed systemd units to `RELEASED_UNITS` in gaia_grpc/cli/init/adoption.py.
@@ -67,7 +68,8 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -76,7 +78,7 @@ from gaia_grpc import __version__
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
-from tests.compat import fallbacks, flows, listing, mailboxes, open_alerts, waits
+from tests.compat import fallbacks, flows, listing, long_flows, mailboxes, open_alerts, waits
 from tests.compat.calls import Peer
 from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
@@ -140,6 +142,7 @@ def record(folder: Path) -> None:
         "fallbacks": fill_fallbacks,
         "waits": fill_waits,
         "mailboxes": fill_mailboxes,
+        "long_flows": fill_long_flows,
         "alerts": fill_alerts,
         "listing": fill_listing,
     }
@@ -292,11 +295,18 @@ def fill_fallbacks(kept: Path) -> dict[str, Any]:
         return answers | {"finished": asyncio.run(fallbacks.finish_flows(cluster))}
 
 
-def fill_waits(kept: Path) -> dict[str, Any]:
-    """Stores a secure peer with sleeping flows, and its sealed backup; returns the answers."""
+@contextmanager
+def secure_peer(kept: Path) -> Iterator[Cluster]:
+    """Starts one, and keeps its operator's credentials in the folder `files`."""
     with lasting_certificates(), Cluster(1, secure=True) as cluster:
         (kept / "files").mkdir(mode=0o700)
         shutil.copy(cluster.credentials, kept / "files")
+        yield cluster
+
+
+def fill_waits(kept: Path) -> dict[str, Any]:
+    """Stores a secure peer with sleeping flows, and its sealed backup; returns the answers."""
+    with secure_peer(kept) as cluster:
         of_callers = waits.CallersFlows(cluster, kept / "files")
         with Peer(cluster.address("n1"), cluster.credentials) as peer:
             answers = {
@@ -312,9 +322,7 @@ def fill_waits(kept: Path) -> dict[str, Any]:
 
 def fill_mailboxes(kept: Path) -> dict[str, Any]:
     """Stores a secure peer with mailboxes and races, and its sealed backup; returns the answers."""
-    with lasting_certificates(), Cluster(1, secure=True) as cluster:
-        (kept / "files").mkdir(mode=0o700)
-        shutil.copy(cluster.credentials, kept / "files")
+    with secure_peer(kept) as cluster:
         followed = mailboxes.FollowedFlows(cluster, kept / "files")
         with Peer(cluster.address("n1"), cluster.credentials) as peer:
             answers = {
@@ -327,6 +335,21 @@ def fill_mailboxes(kept: Path) -> dict[str, Any]:
             }
         keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
         return answers | {"finished": followed.finish(0, answers["observed"])}
+
+
+def fill_long_flows(kept: Path) -> dict[str, Any]:
+    """Stores a secure peer with patched and woken flows, and its backup; returns the answers."""
+    with secure_peer(kept) as cluster:
+        long = long_flows.LongFlows(cluster, kept / "files")
+        with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            answers = {
+                "paid_calls": long.leave_waiting(peer),
+                "ids": long.ids,
+                "check": long.check_unpatched_code(),
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
+        return answers | {"claim_order": long.claim_order(), "finished": long.finish(shift_ms=0)}
 
 
 def fill_alerts(kept: Path) -> dict[str, Any]:

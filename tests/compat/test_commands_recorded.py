@@ -72,6 +72,7 @@ def test_the_newest_record_has_every_kind_of_command(tmp_path):
         ("fallbacks", {"put_budget", "bulk_update_tasks", "enqueue_child_tasks"}),
         ("waits", {"put_principal", "add_wait", "send_signal", "cancel_child_tasks"}),
         ("mailboxes", {"put_principal", "add_wait", "send_signal", "write_output"}),
+        ("long_flows", {"add_wait", "send_signal", "write_output", "fail_task"}),
         ("alerts", {"put_classroom", "publish_metrics"}),
         ("listing", {"put_classroom", "publish_metrics", "resolve_alert"}),
     ],

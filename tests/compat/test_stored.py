@@ -53,7 +53,7 @@ def restored(stored: Stored) -> Iterator[Cluster]:
 
 
 def test_each_release_has_its_record() -> None:
-    assert RELEASES[-10:] == [f"0.{minor}.0" for minor in range(10, 0, -1)]
+    assert RELEASES[-11:] == [f"0.{minor}.0" for minor in range(11, 0, -1)]
     assert releases_with("secure.tar.xz") == releases_with("cell.tar.xz") == RELEASES[:-1]
     assert releases_with("doors.tar.xz") == releases_with("machine.tar.xz") == RELEASES[:-2]
     assert releases_with("skips.tar.xz") == RELEASES[:-3]
@@ -61,6 +61,7 @@ def test_each_release_has_its_record() -> None:
     assert releases_with("fallbacks.tar.xz") == releases_with("alerts.tar.xz") == RELEASES[:-7]
     assert releases_with("waits.tar.xz") == releases_with("listing.tar.xz") == RELEASES[:-8]
     assert releases_with("mailboxes.tar.xz") == RELEASES[:-9]
+    assert releases_with("long_flows.tar.xz") == RELEASES[:-10]
 
 
 def test_releases_are_ordered_by_their_numbers_and_not_as_text(tmp_path):
@@ -104,7 +105,9 @@ def test_stored_data_is_whole_at_the_feature_level_of_today(stored: Stored) -> N
             with Peer(cluster.address("n1")) as peer:
                 # The first run is in the snapshots, and the second in the log.
                 shown = [Devices(peer, run).return_with_remembered_device() for run in (1, 2)]
+                outcomes = [Devices(peer, run).answer_around_resume() for run in (1, 2)]
             assert shown == [[DENSITY], [DENSITY]]
+            assert outcomes == [["SET_PAUSED", "OK"], ["SET_PAUSED", "OK"]]
 
 
 @pytest.mark.parametrize("stored", WITH_DEVICES, indirect=True, scope="module")

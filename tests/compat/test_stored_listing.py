@@ -5,12 +5,20 @@ import pytest
 from gaia_grpc.testing import Cluster
 from tests.compat.calls import Peer
 from tests.compat.listing import HIGH, LOW, MEDIUM, RUNS, TEACHER, answer, listings, standing
-from tests.compat.releases import Stored, UpgradedCluster, releases_with, wait_for_level_of_today
+from tests.compat.releases import (
+    Stored,
+    UpgradedCluster,
+    in_ci_for_oldest_and_newest,
+    releases_with,
+    wait_for_level_of_today,
+)
 
 pytestmark = pytest.mark.e2e
 
+RELEASES = releases_with("listing.tar.xz")
 
-@pytest.fixture(scope="module", params=releases_with("listing.tar.xz"))
+
+@pytest.fixture(scope="module", params=RELEASES)
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "listing.tar.xz", tmp_path_factory.mktemp("listing"))
 
@@ -77,6 +85,7 @@ def test_the_list_continues_at_the_level_of_today(stored):
         assert_listing_continues(stored, cluster)
 
 
+@in_ci_for_oldest_and_newest("stored", RELEASES)
 def test_the_list_continues_after_a_restore(stored):
     with Cluster(1, backup=stored.folder / "listing.backup", environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

@@ -5,12 +5,15 @@ import json
 
 import pytest
 
+from gaia_grpc.state.base.commands import LONG_FLOWS_LEVEL
 from tests.compat.calls import Peer
 from tests.compat.mailboxes import RUNS, FollowedFlows
 from tests.compat.releases import (
     RestoredCluster,
     SecureCluster,
     Stored,
+    in_ci_for_oldest_and_newest,
+    level_of,
     releases_with,
     wait_for_level_of_today,
 )
@@ -18,6 +21,7 @@ from tests.compat.waits import open_waits
 
 pytestmark = pytest.mark.e2e
 
+RELEASES = releases_with("mailboxes.tar.xz")
 BRANCHES = {
     "open-race": "sleep",
     "race-woken": "message",
@@ -28,14 +32,16 @@ BRANCHES = {
 }
 
 
-@pytest.fixture(scope="module", params=releases_with("mailboxes.tar.xz"))
+@pytest.fixture(scope="module", params=RELEASES)
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "mailboxes.tar.xz", tmp_path_factory.mktemp("mailboxes"))
 
 
-def with_kept_attempts(finished):
+def with_kept_attempts(recorded):
     """From level 31 on, the flows that still waited in their third attempt continue in it."""
-    kept = copy.deepcopy(finished)
+    if level_of(recorded) >= LONG_FLOWS_LEVEL:
+        return recorded["finished"]
+    kept = copy.deepcopy(recorded["finished"])
     for name in (f"third-attempt-{run}" for run in RUNS):
         kept["paid_calls"].remove(f"attempt-1 {name}")
         kept["paid_calls"] = sorted([*kept["paid_calls"], f"attempt-3 {name}"])
@@ -76,12 +82,13 @@ def test_nothing_is_lost_and_flows_continue_at_the_level_of_today(stored):
     with SecureCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)
         assert stored.losses(cluster, "n1") == []
-        expected = with_kept_attempts(stored.answers["finished"])
+        expected = with_kept_attempts(stored.answers)
         assert_flows_and_rights_continue(stored, cluster, expected)
 
 
+@in_ci_for_oldest_and_newest("stored", RELEASES)
 def test_flows_continue_after_a_restore(stored):
     with RestoredCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)
-        expected = with_kept_attempts(stored.answers["finished"])
+        expected = with_kept_attempts(stored.answers)
         assert_flows_and_rights_continue(stored, cluster, expected)

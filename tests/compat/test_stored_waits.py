@@ -7,6 +7,7 @@ from tests.compat.releases import (
     RestoredCluster,
     SecureCluster,
     Stored,
+    in_ci_for_oldest_and_newest,
     releases_with,
     wait_for_level_of_today,
 )
@@ -14,10 +15,11 @@ from tests.compat.waits import RUNS, CallersFlows, open_waits
 
 pytestmark = pytest.mark.e2e
 
+RELEASES = releases_with("waits.tar.xz")
 VERDICT = "Verdict(teacher='kim', points={'style': 2.0, 'content': 0.5})"
 
 
-@pytest.fixture(scope="module", params=releases_with("waits.tar.xz"))
+@pytest.fixture(scope="module", params=RELEASES)
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "waits.tar.xz", tmp_path_factory.mktemp("waits"))
 
@@ -54,6 +56,7 @@ def test_nothing_is_lost_and_flows_wake_at_the_level_of_today(stored):
         assert_flows_and_rights_continue(stored, cluster)
 
 
+@in_ci_for_oldest_and_newest("stored", RELEASES)
 def test_flows_wake_after_a_restore(stored):
     with RestoredCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

@@ -76,3 +76,13 @@ class Devices:
         request = {"hold_key": NEXT_KEY, "set_id": self._closed_set_id(), **away}
         [work] = self._ask("AnswerService/GetWork", **request)["sets"]
         return [each["text"] for question in work["questions"] for each in question["answers"]]
+
+    def answer_around_resume(self):
+        """Hands in during the pause and after it; returns each refusal's reason, or "OK"."""
+        [paused] = [each for each in self._ask("AnswerService/ListSets")["sets"] if each["paused"]]
+        answer = hand_in(self._students[1]["student_id"], paused, 1, "0.92")
+        request = answer | {"hold_key": NEXT_KEY}
+        during = self._peer.attempt("AnswerService/SubmitAnswer", request)
+        self._ask("AnswerService/LeadSet", set_id=paused["set_id"], paused=False)
+        after = self._peer.attempt("AnswerService/SubmitAnswer", request)
+        return [each.get("reason", "OK") for each in (during, after)]
