@@ -10,12 +10,14 @@ from gaia.task.v1.task_pb2 import TASK_STATE_CLAIMED, TASK_STATE_PENDING, TASK_S
 
 from gaia_grpc import __version__
 from gaia_grpc.client import JSON, connect_blocking, task_filter
-from gaia_grpc.state.base.commands import CONVERSATION_LEVEL
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.compat import shared_waits
+from tests.compat.calls import Peer
 from tests.compat.interface import program_of, unpack
 from tests.compat.releases import HERE, PEERS, level_of, read_json, wait_for_level_of_today
 from tests.compat.test_upgrade import PROGRAM, SETTINGS, assert_all_agree, lead, levels, upgrade
+from tests.compat.woken_queue import FLOWS, WokenQueue
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
@@ -104,10 +106,20 @@ class Flows:
         assert output == "".join(map(shared_waits.answer_to, QUESTIONS))
 
 
+def assert_line_has_the_order_of(level, order):
+    """Levels 29 and 31 serve the woken flows of a line last in, first out."""
+    rest = ["newer", *FLOWS] if level == CONVERSATION_LEVEL else [*reversed(FLOWS), "newer"]
+    assert order["in-line"] == ["new", *rest]
+    # Without a fair key, the order at these levels depends on the ages.
+    assert sorted(order["in-queue"]) == sorted(order["in-line"])
+
+
 @pytest.mark.parametrize(
     ("peers", "worker"),
     [
-        ("0.10.0", "0.10.0"),
+        ("0.11.0", "0.11.0"),
+        pytest.param("0.11.0", "0.10.0", marks=pytest.mark.long),
+        pytest.param("0.10.0", "0.10.0", marks=pytest.mark.long),
         pytest.param("0.10.0", "0.9.0", marks=pytest.mark.long),
         pytest.param("0.9.0", "0.9.0", marks=pytest.mark.long),
     ],
@@ -115,7 +127,8 @@ class Flows:
 def test_waiting_flows_finish_on_mixed_peers_and_workers(peers, worker, tmp_path):
     level = level_of(read_json(HERE / peers / "answers.json"))
     old = dict.fromkeys(PEERS, variables_of(peers, tmp_path))
-    has_chat = level >= CONVERSATION_LEVEL and worker == peers
+    has_chat = level_of(read_json(HERE / worker / "answers.json")) >= CONVERSATION_LEVEL
+    requeues_at_once = has_chat and level >= LONG_FLOWS_LEVEL
     settings = SETTINGS | {"task.ageing_interval": "1s"}
     with ExitStack() as stack:
         enter = stack.enter_context
@@ -130,21 +143,30 @@ def test_waiting_flows_finish_on_mixed_peers_and_workers(peers, worker, tmp_path
 
         first = cluster.follower()
         upgrade(cluster, first, NO_APP)
-        lead(cluster, next(each for each in PEERS if each != first))
-        flows.take_turns(2)
-        lead(cluster, first)
-        flows.take_turns(2)
-        assert flows.requeue_scans() == 0
-        assert_all_agree(cluster)
+        queue = WokenQueue(enter(Peer(cluster.address(first))))
+        for leader in (next(each for each in PEERS if each != first), first):
+            lead(cluster, leader)
+            queue.wake()
+            assert_line_has_the_order_of(level, queue.serve())
+            flows.take_turns(2)
+        assert flows.requeue_scans() == (1 if requeues_at_once else 0)
+        flows.work("new")
         assert levels(cluster) == {level}
 
+        queue.wake()
         for each in PEERS:
             if each != first:
                 upgrade(cluster, each, NO_APP)
         wait_for_level_of_today(cluster)
+        assert_line_has_the_order_of(level, queue.serve())
+        queue.wake()
+        assert queue.serve() == {
+            "in-line": ["new", "newer", *FLOWS],
+            "in-queue": ["new", *FLOWS, "newer"],
+        }
         flows.take_turns(3)
         flows.assert_finished(flows.review)
         if has_chat:
-            assert flows.requeue_scans() == 1
+            assert flows.requeue_scans() == (0 if requeues_at_once else 1)
             flows.end_chat()
             flows.assert_finished(flows.chat, "blank", "done")
