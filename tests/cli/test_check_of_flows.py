@@ -105,7 +105,7 @@ def test_a_long_check_shows_its_progress_and_a_table_of_causes(monkeypatch, caps
         for number in range(1, 10):
             on_progress(number)
         unfit = FlowGroup("chat", "NameError: \x1b[2J", 4, ["t-1", "t-2"])
-        return FlowCheck(9, [unfit], [FlowGroup("chat", "it hangs", 2, ["t-3"])])
+        return FlowCheck(9, [unfit], [FlowGroup("chat", "it hangs", 2, ["t-3"])], {"prompt-2": 5})
 
     monkeypatch.setattr("gaia_grpc.cli.workers.running.check_module", check_module)
     monkeypatch.setattr(check, "time", type("Clock", (), {"monotonic": count(0, 0.5).__next__}))
@@ -116,5 +116,6 @@ def test_a_long_check_shows_its_progress_and_a_table_of_causes(monkeypatch, caps
         ["4", "chat", "t-1", "t-2", "NameError:", "[2J"],
         ["NOT", "CHECKED", "TYPE", "EXAMPLES", "CAUSE"],
         ["2", "chat", "t-3", "it", "hangs"],
+        ["keep", "the", "patch", "prompt-2:", "it", "is", "False", "in", "5", "flows"],
         ["the", "code", "fits", "3", "of", "9", "unfinished", "flows"],
     ]

@@ -109,10 +109,10 @@ async def stamp(_: Stamped | None) -> None:
 
 
 async def test_a_changing_argument_is_named_and_a_retry_replaces_its_child_only_once():
-    async def body():
+    async def body(has_bug=False):
         with suppress(OSError):
             await step("ask", throw, OSError())
-        await stamp.map("stamp", [Stamped()])
+        await (throw(KeyError()) if has_bug else stamp.map("stamp", [Stamped()]))
 
     store = {}
     for child_count in (1, 2):
@@ -120,7 +120,7 @@ async def test_a_changing_argument_is_named_and_a_retry_replaces_its_child_only_
             await attempt(body, store)
         assert len(store["children"]) == child_count
         with pytest.raises(KeyError):
-            await attempt(lambda: throw(KeyError()), store)
+            await attempt(lambda: body(has_bug=True), store)
 
 
 async def test_a_result_with_the_error_of_a_child_names_it():

@@ -7,10 +7,10 @@ from contextlib import suppress
 import pytest
 from gaia.task.v1.task_pb2 import Task
 
-from gaia_grpc.app import After, Mailbox, sleep, step
+from gaia_grpc.app import After, Mailbox, patched, sleep, step
 from gaia_grpc.client._typed import _local, _mailboxes
 from gaia_grpc.client._typed._function import TaskFunction
-from gaia_grpc.client.jobs import Release, _Suspend
+from gaia_grpc.client.jobs import Release, Retry, _Suspend
 from tests.client.test_typed_waits import DAY, attempt, race, verdict
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 from tests.support.virtual_time import in_virtual_time
@@ -187,3 +187,58 @@ async def test_a_message_from_the_start_of_a_local_run_turns_no_step_into_a_map(
     assert sorted(calls) == ["greet", "photo", "profile"]
     lines = map(json.loads, store["checkpoint"].splitlines())
     assert all("//" in each["name"] for each in lines if each.get("event") == "map")
+
+
+class Feedback:
+    """Gathers drafts, of which the first fails once, and moderates each under a patch."""
+
+    def __init__(self, draft_s):
+        self.draft_s, self.is_down = draft_s, True
+        self.store, self.moderated = {}, []
+
+    async def draft(self, number):
+        if number == 0 and self.is_down:
+            self.is_down = False
+            raise ConnectionError
+        await asyncio.sleep(self.draft_s * number)
+
+    async def branch(self, number):
+        await step(f"draft-{number}", self.draft, number)
+        if await patched("moderation"):
+            self.moderated.append(number)
+
+    async def body(self):
+        await asyncio.gather(*map(self.branch, range(4)))
+
+
+@pytest.mark.parametrize("draft_s", [0, 1], ids=["before the end", "after the end"])
+@pytest.mark.parametrize(("has_marks", "count"), [(True, 4), (False, 0)])
+@in_virtual_time
+async def test_steps_that_no_run_has_seen_make_no_patch_false(draft_s, has_marks, count):
+    """A journal of 0.11.0 has no marks, and gets the answer of that release."""
+    flow = Feedback(draft_s)
+    with pytest.raises(ConnectionError):
+        await attempt(flow.body, flow.store)
+    if not has_marks:
+        flow.store["checkpoint"] = flow.store["checkpoint"].replace(b',"seen":false', b"")
+    await attempt(flow.body, flow.store)
+    assert len(flow.moderated) == count
+
+
+@in_virtual_time
+async def test_a_step_that_a_later_run_has_seen_makes_a_patch_false_again():
+    store, values = {}, []
+
+    async def body(has_failure=False, has_patch=False):
+        slow = asyncio.create_task(step("slow", asyncio.sleep, 1))
+        await asyncio.sleep(0)
+        if has_failure:
+            raise Retry
+        values.append(has_patch and await patched("p"))
+        await slow
+        raise Retry
+
+    for options in ({"has_failure": True}, {}, {"has_patch": True}):
+        with pytest.raises(Retry):
+            await attempt(lambda options=options: body(**options), store)
+    assert values == [False, False]

@@ -90,6 +90,8 @@ async def school(serve, caplog):
 async def shout_text(text: str) -> str:
     if text == "unlucky" and (tries.update([text]) or tries[text] == 1):
         raise Fail("not now")
+    if text == "tomorrow":
+        raise Retry(after=600)
     if text == "late":  # a flow whose children finish before it leaves its worker never waits
         claim = held_claim_of(current_job())
         flow_id, tasks = claim.task.parent_task_id, claim.client.tasks
@@ -579,14 +581,13 @@ async def test_a_cancelled_and_requeued_flow_still_fits(school):
 
 async def test_an_error_after_all_that_is_stored_may_be_the_flows_proper_outcome(school):
     async def refusing(_: None) -> None:
-        raise Fail(await verdict.wait(timeout=DAY_S))
+        raise Retry(await step("a", shout_text, "a"), after=600)
 
     async def with_argument(_: int) -> None:
         pass
 
     task_id = await school.start(refusing)
-    await school.tasks.send_signal(task_id, "verdict", b'"good"')
-    assert await school.causes(refusing) == {"perhaps Fail: good": [task_id]}
+    assert await school.causes(refusing) == {"perhaps Retry: A": [task_id]}
     [cause] = await school.causes(with_argument)
     assert cause.startswith("UndecodableError")
 

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections import defaultdict
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 
-from gaia.task.v1.task_pb2 import NewTask, Task
+from gaia.task.v1.task_pb2 import TASK_STATE_COMPLETED, NewTask, Task
 
-from gaia_grpc.client._typed._children import Children, Wait
+from gaia_grpc.client._typed._children import Children, Wait, group_of
 from gaia_grpc.client._typed._local import LocalClaim
 
 
@@ -31,6 +32,23 @@ class DryChildren(Children):
         self._children, self._read_payload = children, read_payload
         self.skipped: list[str] = []
         self.is_certain = False
+        self.has_failed = False
+        """Whether the flow's function has raised an error. That of a hook does not count."""
+        self.false_patches: list[str] = []
+        self.doubt = ""
+        """Why the check can't say that the flow fits, although its replay succeeds."""
+        self._results: defaultdict[str, list[bytes]] = defaultdict(list)
+        for each in children:
+            if each.state == TASK_STATE_COMPLETED:
+                self._results[group_of(each.idempotency_key)].append(each.result)
+
+    def results_of(self, group: str) -> list[bytes]:
+        """Returns the results of a map's completed children, even if others are still open."""
+        return self._results[group]
+
+    def report_end(self, patches: Mapping[str, bool], *, has_failed: bool) -> None:
+        self.false_patches = [name for name, value in patches.items() if not value]
+        self.has_failed = has_failed
 
     def report_skipped(self, skipped: list[str], *, is_certain: bool) -> None:
         self.skipped = skipped
