@@ -63,7 +63,8 @@ class Resuming:
     def _follow_next_new(self, flow: Task, above: Sequence[Task]) -> None:
         """Puts the flow behind the next new task of its kind, or of the kind of a flow above it."""
         for each in (flow, *above):
-            if (new := self._index.next_new_like(each)) is not None:
+            # A paused backlog may be very old. Only a flow that is paused with it gets that age.
+            if (new := self._index.next_new_like(each, include_paused=each is flow)) is not None:
                 self._set_epoch(flow, new.epoch)
                 flow.set_rare(behind=place_of(new))
                 return

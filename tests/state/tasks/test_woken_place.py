@@ -125,7 +125,16 @@ def test_a_child_flow_waits_for_one_new_flow_of_the_type_above(log):
     assert claim_all(log) == [first, inner.task_id, second]
 
 
-def test_a_paused_backlog_lends_no_age(log):
+def test_a_flow_that_wakes_while_its_type_is_paused_gets_the_same_place(log):
+    flow, first, second = log.begin(), log.enqueue("flow"), log.enqueue("flow")
+    begin_sleep(log, flow, HOUR_MS)
+    log.do(pause_task_type={"task_type": "flow"})
+    log.advance(HOUR_MS)
+    log.do(resume_task_type={"task_type": "flow"})
+    assert claim_all(log) == [first, flow.task_id, second]
+
+
+def test_the_paused_backlog_of_the_type_above_lends_no_age(log):
     start_map(log, outer := log.begin(), "inner")
     log.suspend(outer)
     log.enqueue("flow")
