@@ -45,7 +45,7 @@ SHARED_RPCS = {
         WatchSessions ScoreSessions""",
     "TaskService": """ClaimTasks ExtendClaim CompleteTask BatchCompleteTasks FailTask ReleaseTask
         CancelTask RequeueTask GetTask ListTasks GetQueueStats WatchTasks ExplainAssignment
-        EnqueueChildTasks CancelChildTasks AddWait SendSignal
+        EnqueueChildTasks CancelChildTasks AddWait SendSignal ContinueAsNew
         WriteOutput WatchOutput PutTaskPolicy DeleteTaskPolicy ListTaskPolicies PutLimit
         DeleteLimit ListLimits""",
 }

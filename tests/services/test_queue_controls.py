@@ -252,7 +252,7 @@ WORKERS, READERS = {"pat", "w1"}, {"pat", "w1", "page"}
         *((name, WORKERS) for name in ("PutSchedule", "SetSchedulePaused", "TriggerSchedule")),
         *((name, WORKERS) for name in ("DeleteSchedule", "WriteOutput", "WatchOutput")),
         *((name, WORKERS) for name in ("EnqueueChildTasks", "CancelChildTasks")),
-        *((name, WORKERS) for name in ("AddWait", "SendSignal")),
+        *((name, WORKERS) for name in ("AddWait", "SendSignal", "ContinueAsNew")),
         ("ListSchedules", READERS),
     ],
 )

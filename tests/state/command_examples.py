@@ -56,6 +56,8 @@ def signals():
     log.do(
         send_signal={"task_id": flow.task_id, "mailbox": "chat", "message_id": "m", "value": b"1"}
     )
+    read_counts = [{"mailbox": "chat", "count": 1}]
+    log.do(continue_as_new=log.held(flow, payload=b"next", read_counts=read_counts))
     return log
 
 

@@ -287,6 +287,7 @@ BODIES = {
     "bulk_update_tasks": lambda w: {"action": 1, "filter": {"task_id": w.enqueue()}},
     "enqueue_child_tasks": lambda w: w.held(w.claimed(), tasks=[{"task_type": w.name()}]),
     "cancel_child_tasks": lambda w: w.held(w.claimed(), idempotency_keys=["a"]),
+    "continue_as_new": lambda w: w.held(w.claimed(), payload=b"next"),
     "add_wait": lambda w: w.held(w.claimed(), signal="verdict", duration_ms=1_000),
     "send_signal": lambda w: {"task_id": w.enqueue(), "signal": "verdict", "value": b"1"},
     "write_output": lambda w: w.held(w.claimed(), data=b"text"),

@@ -34,7 +34,7 @@ GROUPS = {
     ),
     "flows": Group(
         features="""EnqueueChildTasks+CompleteTask EnqueueChildTasks+CancelChildTasks
-            AddWait+SendSignal Suspend""",
+            AddWait+SendSignal Suspend ContinueAsNew ContinueAsNew+AddWait+SendSignal""",
     ),
     "limits": Group(
         features="PutLimit PutLimit+DeleteLimit PutBudget CorrectBudget PutBudget+DeleteBudget",

@@ -69,7 +69,7 @@ LOG_TIMES: Final[Mapping[str, str]] = {
     "SessionRecord": "last_heartbeat_ms register_ms",
     "TaskEventRecord": "time_ms",
     "TaskPolicy": "update_time",
-    "TaskRecord": "create_ms update_ms",
+    "TaskRecord": "create_ms update_ms round_ms",
     "TaskTypePause": "start_time",
     "TeacherMarkRecord": "mark_ms",
     "TimelineRecord": "touched_ms",

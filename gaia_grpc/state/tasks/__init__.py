@@ -6,7 +6,7 @@
     assignment.py        which session gets which task
     pending_index.py     the order of pending tasks, with age.py (priority by age)
     lines.py             tasks with a fair key, of which only the first is in that order
-    resuming.py          where a flow enters that order after a wait or a map
+    resuming.py          where a flow enters that order after a wait, a map or a round
     metering.py          books each attempt: to its task, its session's limit and its account
     waits.py             the order of waiting claims
     endings.py           after a claim: retry, COMPLETED, FAILED; deadlines
@@ -20,6 +20,7 @@
     child_outcomes.py    which failed children a flow has used, and which are requeued with it
     signals.py           sleeps and signals: children that the cluster completes
     mailboxes.py         finds the signals that are messages, and counts the unread ones
+    rounds.py            a task continues as new: what it carries into its next round
     waiting_results.py   results that wait at their worker until the queue has room
     encoding.py          tasks and results as bytes; views.py adds what queries ask for
     store.py             every move of a task between its states; counts.py counts them

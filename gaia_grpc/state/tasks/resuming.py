@@ -9,6 +9,9 @@ running, so it can't outrank an urgent task that those would not outrank too:
   that never end would keep it from beginning. At the end of the queue, a whole backlog would begin
   before any flow finishes.
 
+A flow that continues as new counts as woken. Its descendants lend it no age, since the cluster is
+cancelling them.
+
 docs/background/guarantees.md has the promises, and tests/state/tasks/queue_model/ checks them.
 """
 
@@ -19,7 +22,7 @@ from collections.abc import Callable, Sequence
 from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL, WOKEN_PLACE_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.age import AgeClock
-from gaia_grpc.state.tasks.children import REPEATED_SLEEP_ENDED, Children
+from gaia_grpc.state.tasks.children import REPEATED_SLEEP_ENDED, ROUND_ENDED, Children
 from gaia_grpc.state.tasks.lines import line_share
 from gaia_grpc.state.tasks.pending_index import PendingIndex, place_of
 from gaia_grpc.state.tasks.record import BLOCKED, PENDING, Task
@@ -45,7 +48,8 @@ class Resuming:
         """Chooses the place of a flow that is about to become pending."""
         if self._context.feature_level < WOKEN_PLACE_LEVEL:
             return
-        if work := self._children.work_of(flow):
+        work = [] if flow.rare.news == ROUND_ENDED else self._children.work_of(flow)
+        if work:
             self._set_epoch(flow, min(each.epoch for each in work))
         if not _has_woken(flow):
             return  # the time of a map counts, like that of one long task
@@ -101,5 +105,5 @@ class Resuming:
 
 
 def _has_woken(flow: Task) -> bool:
-    """Returns whether a sleep, or a wait for a signal or message, has ended since its claim."""
+    """Returns whether a sleep, another wait or its round has ended since its claim."""
     return flow.rare.news >= REPEATED_SLEEP_ENDED

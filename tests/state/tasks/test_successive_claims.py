@@ -18,6 +18,7 @@ CALLS = {
     "write_output": {"data": b"late"},
     "enqueue_child_tasks": {"tasks": [{"task_type": "part", "idempotency_key": "late"}]},
     "cancel_child_tasks": {"idempotency_keys": ["child"]},
+    "continue_as_new": {"payload": b"late"},
     "add_wait": {"signal": "late", "duration_ms": 1_000},
 }
 """Each command that needs a claim."""

@@ -5,9 +5,9 @@ from collections import Counter
 import pytest
 
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, LONG_FLOWS_LEVEL
-from gaia_grpc.state.tasks import children
+from gaia_grpc.state.tasks import children, rounds
 from tests.state.snapshot_checks import check_frozen, check_restored, rest_of, whole
-from tests.state.tasks.queue_model.jobs import INTERVAL_MS
+from tests.state.tasks.queue_model.jobs import INTERVAL_MS, TICK_MS
 from tests.state.tasks.queue_model.mix import Mix
 from tests.state.tasks.test_flow_age import age_of, old_flow, stopped_map
 from tests.state.tasks.test_long_flows import sleep, start_map
@@ -24,6 +24,15 @@ def test_random_mixes_break_no_promise(first_seed):
         if seed % 10 == 1:
             check_restored(mix.log.entries, len(mix.log.entries) // 2)
             check_frozen(mix.log.entries, len(mix.log.entries) // 2, lambda: 1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("first_seed", few(range(0, 400, 16), 1))
+def test_flows_that_live_for_ever_by_rounds_break_no_promise(first_seed, monkeypatch):
+    for seed in range(first_seed, first_seed + 16):
+        # Each claim of the model outlasts the real minimum, so no round would be delayed.
+        monkeypatch.setattr(rounds, "ROUND_MS", 1_000 if seed % 2 else 5 * TICK_MS // 2)
+        assert Mix(seed, FEATURE_LEVEL, has_rounds=True).run() == {}, seed
 
 
 @pytest.mark.slow

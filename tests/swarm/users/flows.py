@@ -1,4 +1,4 @@
-"""Flows have children, sleep, and wait for signals and messages."""
+"""Flows have children, sleep, wait for signals and messages, and continue as new."""
 
 import random
 
@@ -71,6 +71,27 @@ class Flows(Names):
             return fields
 
         return self.with_claim("AddWait", make)
+
+    def ContinueAsNew(self):
+        def make(task):
+            # A count below that of the sent messages leaves those that arrived during the call.
+            sent = self.messages.get(task.task_id, [])
+            counts = [
+                {"mailbox": each, "count": self.draw.randint(0, sent.count(each) + 1)}
+                for each in ("chat", "g")
+                if self.mostly("has read")
+            ]
+            fields = self.options("continue", usage=self.usage)
+            return {**fields, "payload": self.data("payload"), "read_counts": counts}
+
+        return self.with_claim("ContinueAsNew", make)
+
+    def after_ContinueAsNew(self, request, response):
+        self.forget(request.task_id)
+        sent = self.messages.get(request.task_id, [])
+        for each in request.read_counts:
+            for _ in range(min(each.count, sent.count(each.mailbox))):
+                sent.remove(each.mailbox)
 
     def SendSignal(self):
         task_id = self.claimed_id() if self.claims and self.draw.random() < 0.7 else self.task_id()

@@ -1215,6 +1215,11 @@ class TaskRecord(_message.Message):
     UNREAD_MESSAGES_FIELD_NUMBER: _builtins.int
     WAITED_RETRIES_FIELD_NUMBER: _builtins.int
     BEHIND_FIELD_NUMBER: _builtins.int
+    READ_SCOPE_FIELD_NUMBER: _builtins.int
+    ROUND_FIELD_NUMBER: _builtins.int
+    ROUND_MS_FIELD_NUMBER: _builtins.int
+    EARLIER_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
+    DROPPED_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1317,6 +1322,16 @@ class TaskRecord(_message.Message):
     """The highest retry_count that the end of a wait has reset."""
     behind: _builtins.bytes
     """Of a pending flow that has woken: the place of the task that it follows, without the rank."""
+    read_scope: _builtins.str
+    """The scope of the keys of the messages that its earlier rounds have read."""
+    round: _builtins.int
+    """How often it has continued as new."""
+    round_ms: _builtins.int
+    """The log time at which its round became claimable."""
+    earlier_output_bytes: _builtins.int
+    """The stored bytes of output from before its round."""
+    dropped_output_bytes: _builtins.int
+    """The bytes of output before the stored ones."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1390,10 +1405,15 @@ class TaskRecord(_message.Message):
         unread_messages: _builtins.int = ...,
         waited_retries: _builtins.int = ...,
         behind: _builtins.bytes = ...,
+        read_scope: _builtins.str = ...,
+        round: _builtins.int = ...,
+        round_ms: _builtins.int = ...,
+        earlier_output_bytes: _builtins.int = ...,
+        dropped_output_bytes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "available_ms", b"available_ms", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "has_key", b"has_key", "headers", b"headers", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "requeue_from", b"requeue_from", "result", b"result", "retry_count", b"retry_count", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "available_ms", b"available_ms", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "has_key", b"has_key", "headers", b"headers", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "read_scope", b"read_scope", "requeue_from", b"requeue_from", "result", b"result", "retry_count", b"retry_count", "round", b"round", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -400,6 +400,7 @@ class Task(_message.Message):
     TOTAL_COST_MICROS_FIELD_NUMBER: _builtins.int
     UNREAD_MESSAGES_FIELD_NUMBER: _builtins.int
     WAITED_RETRIES_FIELD_NUMBER: _builtins.int
+    ROUND_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """Id, assigned by the cluster."""
     task_type: _builtins.str
@@ -487,6 +488,8 @@ class Task(_message.Message):
     """The highest retry_count that the end of a wait has reset, from feature level 31 on. A requeue
     from the start clears it. The number of an attempt is the greater of the two, plus 1.
     """
+    round: _builtins.int
+    """How often it has continued as new. After the first time, a requeue from the start counts too."""
     @_builtins.property
     def claim_expire_time(self) -> _timestamp_pb2.Timestamp:
         """Log time at which the claim ends unless it is extended."""
@@ -572,10 +575,11 @@ class Task(_message.Message):
         total_cost_micros: _builtins.int = ...,
         unread_messages: _builtins.int = ...,
         waited_retries: _builtins.int = ...,
+        round: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["available_time", b"available_time", "claim_expire_time", b"claim_expire_time", "create_time", b"create_time", "deadline_time", b"deadline_time", "pause", b"pause", "update_time", b"update_time", "usage", b"usage"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "outcome_used", b"outcome_used", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "total_cost_micros", b"total_cost_micros", "traceback", b"traceback", "unread_messages", b"unread_messages", "update_time", b"update_time", "usage", b"usage", "waited_retries", b"waited_retries"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "affinity", b"affinity", "available_time", b"available_time", "checkpoint", b"checkpoint", "child_count", b"child_count", "claim_expire_time", b"claim_expire_time", "claim_token", b"claim_token", "claimed_by", b"claimed_by", "create_time", b"create_time", "deadline_time", b"deadline_time", "depends_on", b"depends_on", "fair_key", b"fair_key", "headers", b"headers", "history", b"history", "idempotency_key", b"idempotency_key", "kept_output_bytes", b"kept_output_bytes", "last_error", b"last_error", "last_error_type", b"last_error_type", "max_output_bytes", b"max_output_bytes", "max_retries", b"max_retries", "open_child_count", b"open_child_count", "outcome_used", b"outcome_used", "over_budget", b"over_budget", "parent_task_id", b"parent_task_id", "pause", b"pause", "payload", b"payload", "payload_evicted", b"payload_evicted", "pending_dependencies", b"pending_dependencies", "priority", b"priority", "progress", b"progress", "result", b"result", "retry_count", b"retry_count", "round", b"round", "school_id", b"school_id", "state", b"state", "task_id", b"task_id", "task_type", b"task_type", "total_cost_micros", b"total_cost_micros", "traceback", b"traceback", "unread_messages", b"unread_messages", "update_time", b"update_time", "usage", b"usage", "waited_retries", b"waited_retries"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1074,6 +1078,104 @@ class CancelChildTasksResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___CancelChildTasksResponse: _TypeAlias = CancelChildTasksResponse  # noqa: Y015
+
+@_typing.final
+class ContinueAsNewRequest(_message.Message):
+    """ContinueAsNewRequest ends a claim, and says what the task has read."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    CLAIM_TOKEN_FIELD_NUMBER: _builtins.int
+    SESSION_ID_FIELD_NUMBER: _builtins.int
+    PAYLOAD_FIELD_NUMBER: _builtins.int
+    READ_COUNTS_FIELD_NUMBER: _builtins.int
+    USAGE_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The task."""
+    claim_token: _builtins.int
+    """Token of the claim."""
+    session_id: _builtins.str
+    """Session that holds it."""
+    payload: _builtins.bytes
+    """Replaces the payload. The idempotency key still compares the first one."""
+    @_builtins.property
+    def read_counts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ReadCount]:
+        """The messages that the round has used up. A mailbox that is not listed keeps all of its messages."""
+
+    @_builtins.property
+    def usage(self) -> _common_pb2.Usage:
+        """Tokens and cost of this attempt, as in ReleaseTaskRequest."""
+
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        claim_token: _builtins.int = ...,
+        session_id: _builtins.str = ...,
+        payload: _builtins.bytes = ...,
+        read_counts: _abc.Iterable[Global___ReadCount] | None = ...,
+        usage: _common_pb2.Usage | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["usage", b"usage"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claim_token", b"claim_token", "payload", b"payload", "read_counts", b"read_counts", "session_id", b"session_id", "task_id", b"task_id", "usage", b"usage"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ContinueAsNewRequest: _TypeAlias = ContinueAsNewRequest  # noqa: Y015
+
+@_typing.final
+class ReadCount(_message.Message):
+    """ReadCount says how many messages of a mailbox a round has read."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    MAILBOX_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    mailbox: _builtins.str
+    """Name of the mailbox."""
+    count: _builtins.int
+    """So many of its oldest messages are used up. Count only those that the new payload reflects."""
+    def __init__(
+        self,
+        *,
+        mailbox: _builtins.str = ...,
+        count: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "mailbox", b"mailbox"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReadCount: _TypeAlias = ReadCount  # noqa: Y015
+
+@_typing.final
+class ContinueAsNewResponse(_message.Message):
+    """ContinueAsNewResponse confirms the end of the round."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TERM_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    term: _builtins.int
+    """Term of the log entry."""
+    applied_index: _builtins.int
+    """Index of the log entry."""
+    def __init__(
+        self,
+        *,
+        term: _builtins.int = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ContinueAsNewResponse: _TypeAlias = ContinueAsNewResponse  # noqa: Y015
 
 @_typing.final
 class AddWaitRequest(_message.Message):
@@ -4349,11 +4451,15 @@ class WatchOutputResponse(_message.Message):
     that has waited count as one, for as long as they write the same bytes again.
     """
     offset: _builtins.int
-    """Position of data in the output of that attempt."""
+    """Position of data in the output of that attempt. It counts the bytes that ContinueAsNew has
+    dropped, so the first piece need not begin at 0.
+    """
     data: _builtins.bytes
     """At most 256 KiB. A piece may join or split writes, even within a character."""
     restarted: _builtins.bool
-    """A new attempt has begun: discard all earlier output."""
+    """A new attempt has begun, or the bytes at the reader's offset were dropped: discard all earlier
+    output.
+    """
     last: _builtins.bool
     """The stream ends after this message."""
     @_builtins.property

@@ -87,6 +87,11 @@ class TaskServiceStub(object):
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksRequest.SerializeToString,
                 response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksResponse.FromString,
                 _registered_method=True)
+        self.ContinueAsNew = channel.unary_unary(
+                '/gaia.task.v1.TaskService/ContinueAsNew',
+                request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ContinueAsNewRequest.SerializeToString,
+                response_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ContinueAsNewResponse.FromString,
+                _registered_method=True)
         self.AddWait = channel.unary_unary(
                 '/gaia.task.v1.TaskService/AddWait',
                 request_serializer=gaia_dot_task_dot_v1_dot_task__pb2.AddWaitRequest.SerializeToString,
@@ -328,6 +333,27 @@ class TaskServiceServicer(object):
     def CancelChildTasks(self, request, context):
         """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
         them. They get the error type ParentEnded, and continue if the parent adds them again.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ContinueAsNew(self, request, context):
+        """ContinueAsNew ends a claim, and returns the task to the queue for its next round, with a new
+        payload. Needs feature level 32.
+
+        What stays: the id, key, headers, owner, account, usage and deadline; the signals that have a
+        value; the unread messages, in their order, of which the first now has the index 0; and the
+        output, which the next claim continues at kept_output_bytes. If the output exceeds half of
+        max_output_bytes, that of the earlier rounds is dropped, and then that of the ending round.
+
+        What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
+        their keys and limits. Unfinished children are cancelled. The id of a read message stays known
+        until task.retention after it was sent.
+
+        Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
+        rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the
+        task's history has the first call, and later fails with STALE_CLAIM.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -635,6 +661,11 @@ def add_TaskServiceServicer_to_server(servicer, server):
                     servicer.CancelChildTasks,
                     request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksRequest.FromString,
                     response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksResponse.SerializeToString,
+            ),
+            'ContinueAsNew': grpc.unary_unary_rpc_method_handler(
+                    servicer.ContinueAsNew,
+                    request_deserializer=gaia_dot_task_dot_v1_dot_task__pb2.ContinueAsNewRequest.FromString,
+                    response_serializer=gaia_dot_task_dot_v1_dot_task__pb2.ContinueAsNewResponse.SerializeToString,
             ),
             'AddWait': grpc.unary_unary_rpc_method_handler(
                     servicer.AddWait,
@@ -953,6 +984,33 @@ class TaskService(object):
             '/gaia.task.v1.TaskService/CancelChildTasks',
             gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksRequest.SerializeToString,
             gaia_dot_task_dot_v1_dot_task__pb2.CancelChildTasksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ContinueAsNew(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/gaia.task.v1.TaskService/ContinueAsNew',
+            gaia_dot_task_dot_v1_dot_task__pb2.ContinueAsNewRequest.SerializeToString,
+            gaia_dot_task_dot_v1_dot_task__pb2.ContinueAsNewResponse.FromString,
             options,
             channel_credentials,
             insecure,

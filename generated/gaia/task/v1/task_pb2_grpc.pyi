@@ -82,6 +82,23 @@ class TaskServiceStub:
     """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
     them. They get the error type ParentEnded, and continue if the parent adds them again.
     """
+    ContinueAsNew: _grpc.UnaryUnaryMultiCallable[_task_pb2.ContinueAsNewRequest, _task_pb2.ContinueAsNewResponse]
+    """ContinueAsNew ends a claim, and returns the task to the queue for its next round, with a new
+    payload. Needs feature level 32.
+
+    What stays: the id, key, headers, owner, account, usage and deadline; the signals that have a
+    value; the unread messages, in their order, of which the first now has the index 0; and the
+    output, which the next claim continues at kept_output_bytes. If the output exceeds half of
+    max_output_bytes, that of the earlier rounds is dropped, and then that of the ending round.
+
+    What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
+    their keys and limits. Unfinished children are cancelled. The id of a read message stays known
+    until task.retention after it was sent.
+
+    Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
+    rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the
+    task's history has the first call, and later fails with STALE_CLAIM.
+    """
     AddWait: _grpc.UnaryUnaryMultiCallable[_task_pb2.AddWaitRequest, _task_pb2.AddWaitResponse]
     """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
     "gaia wait", with the key NAME//sleep or NAME//signal. No worker claims it: it is SCHEDULED
@@ -260,6 +277,23 @@ class TaskServiceAsyncStub(TaskServiceStub):
     CancelChildTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.CancelChildTasksRequest, _task_pb2.CancelChildTasksResponse]  # type: ignore[assignment]
     """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
     them. They get the error type ParentEnded, and continue if the parent adds them again.
+    """
+    ContinueAsNew: _aio.UnaryUnaryMultiCallable[_task_pb2.ContinueAsNewRequest, _task_pb2.ContinueAsNewResponse]  # type: ignore[assignment]
+    """ContinueAsNew ends a claim, and returns the task to the queue for its next round, with a new
+    payload. Needs feature level 32.
+
+    What stays: the id, key, headers, owner, account, usage and deadline; the signals that have a
+    value; the unread messages, in their order, of which the first now has the index 0; and the
+    output, which the next claim continues at kept_output_bytes. If the output exceeds half of
+    max_output_bytes, that of the earlier rounds is dropped, and then that of the ending round.
+
+    What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
+    their keys and limits. Unfinished children are cancelled. The id of a read message stays known
+    until task.retention after it was sent.
+
+    Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
+    rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the
+    task's history has the first call, and later fails with STALE_CLAIM.
     """
     AddWait: _aio.UnaryUnaryMultiCallable[_task_pb2.AddWaitRequest, _task_pb2.AddWaitResponse]  # type: ignore[assignment]
     """AddWait adds a sleep, or a wait for a signal, to a claimed task. A wait is a child of the type
@@ -456,6 +490,28 @@ class TaskServiceServicer:
     ) -> _typing.Union[_task_pb2.CancelChildTasksResponse, _abc.Awaitable[_task_pb2.CancelChildTasksResponse]]:
         """CancelChildTasks cancels unfinished children that a claimed task no longer needs, whoever owns
         them. They get the error type ParentEnded, and continue if the parent adds them again.
+        """
+
+    def ContinueAsNew(
+        self,
+        request: _task_pb2.ContinueAsNewRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_task_pb2.ContinueAsNewResponse, _abc.Awaitable[_task_pb2.ContinueAsNewResponse]]:
+        """ContinueAsNew ends a claim, and returns the task to the queue for its next round, with a new
+        payload. Needs feature level 32.
+
+        What stays: the id, key, headers, owner, account, usage and deadline; the signals that have a
+        value; the unread messages, in their order, of which the first now has the index 0; and the
+        output, which the next claim continues at kept_output_bytes. If the output exceeds half of
+        max_output_bytes, that of the earlier rounds is dropped, and then that of the ending round.
+
+        What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
+        their keys and limits. Unfinished children are cancelled. The id of a read message stays known
+        until task.retention after it was sent.
+
+        Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
+        rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the
+        task's history has the first call, and later fails with STALE_CLAIM.
         """
 
     def AddWait(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from random import Random
 from typing import NamedTuple
@@ -14,6 +15,7 @@ TICKS = 180
 INTERVAL_MS = 60_000
 """The default of task.ageing_interval."""
 ROOT_KINDS = ("scan", "poll", "night", "sync", "nest", "stopped")
+KINDS_WITH_ROUNDS = ("loop", "chat", "batches", "restless", "host")
 
 
 class Turn(NamedTuple):
@@ -23,6 +25,8 @@ class Turn(NamedTuple):
     child_count: int = 0
     wait_ms: int | None = None
     """A wait of 0 has ended before the flow leaves its worker."""
+    continues: bool = False
+    """Whether it then continues as new, which cancels what this turn has started."""
 
 
 class Line(NamedTuple):
@@ -46,6 +50,8 @@ class Job:
     turns_done: int = 0
     wait: Task | None = None
     """The wait that its last turn has started."""
+    has_continued: bool = False
+    """Whether its last turn has ended a round."""
 
     @property
     def priority(self) -> int:
@@ -93,4 +99,21 @@ def draw_plan(draw: Random, kind: str) -> list[Turn]:
         case "stopped":  # gets a stop signal while its descendants are queued
             below = draw.choice([("part", 40), ("class", 4), ("nest", 3)])
             return [Turn(*below, wait_ms=draw.randint(8, 25) * TICK_MS), Turn(wait_ms=1)]
+    return _plan_with_rounds(draw, kind, pause)
+
+
+def _plan_with_rounds(draw: Random, kind: str, pause: Callable[[], Turn]) -> list[Turn]:
+    """All of these live for ever."""
+    next_round = Turn(continues=True)
+    match kind:
+        case "loop":  # never waits
+            return [next_round] * TICKS
+        case "chat":
+            return [*(pause() for _ in range(draw.randint(1, 3))), next_round] * TICKS
+        case "batches":  # has a map in each round, and never waits
+            return [Turn("part", draw.randint(3, 25)), next_round] * TICKS
+        case "restless":  # gives up the map of each round
+            return [Turn("part", 3, continues=True)] * TICKS
+        case "host":  # has such flows as its children
+            return [Turn(draw.choice(["loop", "chat", "batches"]), draw.randint(1, 3))]
     raise ValueError(kind)

@@ -7,6 +7,7 @@ from random import Random
 from gaia.task.v1 import task_pb2
 
 from tests.state.tasks.queue_model.jobs import (
+    KINDS_WITH_ROUNDS,
     ROOT_KINDS,
     TICK_MS,
     TICKS,
@@ -21,7 +22,8 @@ from tests.state.tasks.test_signals import DAY_MS, WaitLog
 
 
 class Mix:
-    def __init__(self, seed: int, level: int) -> None:
+    def __init__(self, seed: int, level: int, *, has_rounds: bool = False) -> None:
+        self._has_rounds = has_rounds
         self.log = WaitLog(level=level)
         self._draw, self._queue, self._store = (
             Random(seed),
@@ -36,10 +38,12 @@ class Mix:
         keys = draw.choice([[""], [""], ["5b"], ["5b", "6a"]])
         priorities = draw.choice([[0], [0], [0, 0, 2], [-3, 0, 1]])
         kinds = draw.sample(ROOT_KINDS, draw.randint(1, 3))
+        if self._has_rounds:
+            kinds[1:] = draw.sample(KINDS_WITH_ROUNDS, draw.randint(1, 2))
         for tick in range(TICKS):
             if tick == 0 or draw.random() < 0.02:
                 kind = draw.choice(kinds)
-                backlog = 25 if kind in ("scan", "nest") else 4
+                backlog = 25 if kind in ("scan", "nest", "chat") else 4
                 for _ in range(draw.choice([1, 3, backlog])):
                     self._enqueue(kind, draw.choice(priorities), keys)
             if draw.random() < 0.05:
@@ -91,7 +95,11 @@ class Mix:
             self._start_map(job, claim, turn)
         if turn.wait_ms is not None:
             self._start_wait(job, claim, turn.wait_ms)
-        self.log.suspend(claim)
+        job.has_continued = turn.continues
+        if turn.continues:
+            self.log.do(continue_as_new=self.log.held(claim))
+        else:
+            self.log.suspend(claim)
 
     def _start_map(self, flow: Job, claim: task_pb2.Task, turn: Turn) -> None:
         priority = flow.priority + self._draw.choice([0, 0, 0, -1, 1])
@@ -99,6 +107,8 @@ class Mix:
         spec = {"task_type": turn.child_kind, "priority": priority}
         tasks = [spec | {"idempotency_key": key} for key in keys]
         self.log.do(enqueue_child_tasks=self.log.held(claim, tasks=tasks))
+        if turn.continues:
+            return
         line = Line(turn.child_kind, priority, flow.line.fair_key)
         for number in self._store.children.by_parent[flow.record.number][-turn.child_count :]:
             plan = draw_plan(self._draw, turn.child_kind)

@@ -19,7 +19,7 @@ class Stay:
     epoch: int
     """The ageing interval in which it began."""
     is_woken: bool
-    """Whether the end of a wait began it."""
+    """Whether the end of a wait or of a round began it."""
     queued_below: list[Job]
     """The descendants that were queued at its beginning."""
     passed_by: list[Job] = field(default_factory=list)
@@ -47,7 +47,7 @@ class ObservedQueue:
             below = [] if job.is_new else [at for at in self.jobs.values() if job in at.above]
             at_work = [each for each in below if each.record.state in (PENDING, CLAIMED)]
             queued = [each for each in at_work if each.record.state == PENDING]
-            is_woken = job.wait is not None and job.wait.state == COMPLETED
+            is_woken = job.has_continued or (job.wait is not None and job.wait.state == COMPLETED)
             self.stays[job] = Stay(job, self._moment, epoch, is_woken, queued)
             if is_woken:
                 self._borrow_age(job, at_work)
