@@ -3,6 +3,7 @@
 import asyncio
 import json
 from contextlib import suppress
+from functools import partial
 
 import pytest
 from gaia.task.v1.task_pb2 import Task
@@ -11,7 +12,7 @@ from gaia_grpc.app import After, Mailbox, patched, sleep, step
 from gaia_grpc.client._typed import _local, _mailboxes
 from gaia_grpc.client._typed._function import TaskFunction
 from gaia_grpc.client.jobs import Release, Retry, _Suspend
-from tests.client.test_typed_waits import DAY, attempt, race, verdict
+from tests.client.test_typed_waits import DAY, attempt, child, race, verdict
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 from tests.support.virtual_time import in_virtual_time
 
@@ -40,6 +41,60 @@ async def test_a_retry_repeats_an_undone_loser_only_beside_a_new_time_limit(limi
         await attempt(lambda: body(0), store)
     assert await attempt(lambda: body(1), store) == ("model" if 1 in calls else "limit")
     assert called == calls
+
+
+@pytest.mark.parametrize("beside", ["an old sleep", "a new step"])
+@in_virtual_time
+async def test_a_limit_that_only_begins_later_in_the_retry_is_no_new_limit(beside):
+    store, called, background = {}, [], []
+
+    async def book():
+        called.append("book")
+        await asyncio.sleep(600)
+
+    async def limit(number):
+        await asyncio.sleep(0.01 * number)
+        await sleep("limit", 6)
+
+    async def body(number):
+        branches = {"book": step("book", book), "limit": limit(number)}
+        if beside == "an old sleep":
+            background.append(asyncio.create_task(sleep("end-of-day", DAY)))
+        elif number:
+            branches["other"] = step("note", asyncio.sleep, 60)
+        await race(**branches)
+        await step("undo", asyncio.sleep, 0.05)
+        raise TimeoutError
+
+    for number in range(2):
+        with pytest.raises(TimeoutError):
+            await attempt(partial(body, number), store)
+    assert called == ["book"]
+
+
+@in_virtual_time
+async def test_a_stop_just_before_the_retry_of_a_loop_of_races_ends_only_its_last_round():
+    store, signals = {}, {inbox: ["a", After(1, "b")], verdict: After(60, "stop")}
+
+    async def next_message(is_first):
+        message = await inbox.next(timeout=DAY)
+        await asyncio.sleep(0 if is_first else 0.01)  # meanwhile the retry reads the stop
+        return message
+
+    async def body(is_first):
+        for count in range(9):
+            waits = {"message": next_message(is_first), "stop": verdict.wait(timeout=DAY)}
+            if await race(**waits) == ["stop"]:
+                return [count]
+            await child.map(f"mark-{count}", [None])
+            if is_first and count == 1:
+                raise Retry
+        return None
+
+    with pytest.raises(Retry):
+        await attempt(partial(body, True), store, signals=signals)
+    store["now_ms"] = 60_000
+    assert await attempt(partial(body, False), store, signals=signals) == [2]
 
 
 async def wrapped(call):
@@ -240,5 +295,5 @@ async def test_a_step_that_a_later_run_has_seen_makes_a_patch_false_again():
 
     for options in ({"has_failure": True}, {}, {"has_patch": True}):
         with pytest.raises(Retry):
-            await attempt(lambda options=options: body(**options), store)
+            await attempt(partial(body, **options), store)
     assert values == [False, False]

@@ -59,6 +59,13 @@ async def test_the_check_stops_at_a_wait_whose_end_no_worker_has_seen(
     assert (await school.causes(flow), reached) == ({}, [])
 
 
+async def test_the_check_stops_at_a_timeout_that_no_worker_has_seen(school):
+    await school.start(flow := sequence())
+    school.node.advance(DAY_S * 1_000)
+    assert (await school.tasks.stats()).pending == 1
+    assert await school.causes(flow) == {}
+
+
 async def test_without_steps_the_check_goes_as_far_as_later_waits_show(school):
     async def flow(_: None) -> None:
         while True:

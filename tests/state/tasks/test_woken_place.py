@@ -160,6 +160,26 @@ def test_a_stopped_flow_goes_before_its_queued_children(log, has_child_slept):
     assert (log.take("flow").task_id, age_of(log, flow)) == (flow.task_id, 7)
 
 
+def test_a_stopped_flow_is_as_old_as_its_oldest_child_even_after_a_child_has_woken(log):
+    log.add_wait(flow := old_flow(log), DAY_MS)
+    start_map(log, flow, "part")
+    start_map(log, flow, "inner")
+    log.suspend(flow)
+    begin_sleep(log, log.take("inner"))
+    log.advance(1)
+    assert age_of(log, flow) == 0
+    log.send(flow.task_id)
+    assert claim_all(log)[0] == flow.task_id
+
+
+def test_a_flow_in_a_line_takes_no_age_from_the_head_for_the_flow_above(log):
+    start_map(log, outer := log.begin(fair_key="5b"), "inner", 2)
+    log.suspend(outer)
+    begin_sleep(log, log.take("inner"), HOUR_MS)
+    log.advance(HOUR_MS)
+    assert age_of(log, outer) == 0
+
+
 @pytest.mark.parametrize(("has_queued_child", "place"), [(False, 3), (True, 1)])
 def test_in_a_line_only_a_queued_child_lets_its_flow_pass_others(log, has_queued_child, place):
     log.add_wait(flow := log.begin(fair_key="5b"), DAY_MS)
@@ -172,10 +192,12 @@ def test_in_a_line_only_a_queued_child_lets_its_flow_pass_others(log, has_queued
     assert [log.take("flow").task_id for _ in range(4)].index(flow.task_id) == place
 
 
-@pytest.mark.parametrize(("most", "age"), [(3, 0), (2, 7)])
+@pytest.mark.parametrize(("most", "age"), [(5, 0), (4, 7)])
 def test_beyond_a_limit_a_blocked_child_stands_in_for_its_descendants(log, monkeypatch, most, age):
-    monkeypatch.setattr(children, "MAX_SUMMED", most + 1)  # the flow's own wait has ended by then
+    """The flow has five: its other wait, two children, and the sleep of each."""
+    monkeypatch.setattr(children, "MAX_SUMMED", most)
     log.add_wait(flow := old_flow(log), DAY_MS)
+    log.add_wait(flow, DAY_MS, signal="other")
     start_map(log, flow, "inner", 2)
     log.suspend(flow)
     for _ in range(2):
