@@ -579,19 +579,6 @@ async def test_a_cancelled_and_requeued_flow_still_fits(school):
     assert await school.result(task_id) == turns("ice")
 
 
-async def test_an_error_after_all_that_is_stored_may_be_the_flows_proper_outcome(school):
-    async def refusing(_: None) -> None:
-        raise Retry(await step("a", shout_text, "a"), after=600)
-
-    async def with_argument(_: int) -> None:
-        pass
-
-    task_id = await school.start(refusing)
-    assert await school.causes(refusing) == {"perhaps Retry: A": [task_id]}
-    [cause] = await school.causes(with_argument)
-    assert cause.startswith("UndecodableError")
-
-
 async def test_the_check_lists_the_flows_that_it_cannot_replay(school, monkeypatch):
     async def hanging(_: None) -> None:
         try:

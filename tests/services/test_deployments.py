@@ -6,8 +6,9 @@ from contextlib import suppress
 import pytest
 
 from gaia_grpc.app import App, Mailbox, Signal, sleep, step
-from gaia_grpc.client import Fail, Retry
+from gaia_grpc.client import Fail, Retry, current_job
 from gaia_grpc.errors import UndecodableError
+from tests.client.test_typed_retries import throw
 from tests.services.test_changed_flows import (
     DAY_S,
     inbox,
@@ -15,7 +16,9 @@ from tests.services.test_changed_flows import (
     sequence,
     shout,
     shout_text,
+    skips,
     stop,
+    tries,
     verdict,
 )
 
@@ -97,6 +100,73 @@ async def test_the_check_stops_at_a_step_that_ended_after_its_run(school):
     assert (await school.causes(flow), reached) == ({}, [])
 
 
+async def caught_error():
+    with suppress(Fail):
+        await step("last", throw, Fail())
+
+
+async def step_and_map():
+    await step("first", shout_text, "a")
+    await shout.map("last", ["a"])
+
+
+@pytest.mark.parametrize(
+    "last",
+    [
+        lambda: step("last", shout_text, "a"),
+        caught_error,
+        step_and_map,
+        lambda: current_job().checkpoint(b"own"),
+    ],
+    ids=["step", "error", "map", "checkpoint"],
+)
+async def test_the_check_does_not_run_beyond_the_place_where_a_flow_may_have_failed(school, last):
+    async def flow(_: None) -> None:
+        await last()
+        if not is_fixed:
+            raise Retry(after=600)
+        reached.append("beyond")
+
+    async def with_argument(_: int) -> None:
+        pass
+
+    reached, is_fixed = [], False
+    await school.start(flow)
+    is_fixed = True
+    assert (await school.causes(flow), reached) == ({}, [])
+    [cause] = await school.causes(with_argument)
+    assert cause.startswith("UndecodableError")
+
+
+async def test_a_child_that_was_requeued_after_its_map_makes_no_flow_unfit(school):
+    async def flow(_: None) -> None:
+        await shout.map("marks", ["unlucky"])
+        await verdict.wait(timeout=DAY_S)
+
+    tries.clear()
+    task_id = await school.start(flow)
+    [failed] = [each async for each in school.tasks.list(task_type="shout")]
+    school.node.advance(5)
+    await school.tasks.requeue(failed.task_id)
+    await school.work(flow)
+    assert await school.causes(flow) == {"perhaps " + skips("signal 'verdict'"): [task_id]}
+
+
+async def test_a_message_that_was_read_after_an_unsaved_signal_makes_no_flow_unfit(school):
+    async def of_teacher():
+        await verdict.wait(timeout=DAY_S)
+        await inbox.next(timeout=DAY_S)
+
+    async def flow(_: None) -> None:
+        await step("draft", shout_text, "a")
+        await asyncio.gather(of_teacher(), stop.wait(timeout=DAY_S))
+
+    task_id = await school.start(flow, "well done")
+    school.node.advance(5)
+    await school.approve(flow, task_id)
+    assert await school.causes(flow) == {"perhaps " + skips("mailbox 'inbox'"): [task_id]}
+
+
 async def test_of_a_flow_that_has_not_begun_the_check_only_decodes_the_argument(school):
     async def reminder(_: None) -> None:
         raise AssertionError
@@ -128,7 +198,8 @@ async def test_the_check_decodes_a_value_that_no_worker_has_seen(school, is_mess
     await send(task_id, "inbox", b'"good"')
     assert await school.causes(flow_with(str)) == {}
     [cause] = await school.causes(flow_with(int))
-    assert cause.startswith(f"UndecodableError: the {'mailbox' if is_message else 'signal'} inbox")
+    # A chat may skip a wrong message, as the error advises.
+    assert cause.startswith("perhaps the mailbox" if is_message else "UndecodableError: the signal")
     assert not reached
 
 
