@@ -56,7 +56,7 @@ class ScheduleRunner:
             await self._log.wait_topic(DUE_SCHEDULES, version, timeout_s=IDLE_S)
             return
         status = self._log.status()
-        if status.leader_id != status.node_id or not status.writable:
+        if status.leader_id != status.node_id or not status.writable or status.holds_timers:
             await asyncio.sleep(RETRY_S)
             return
         pairs = zip(due.schedules, due.revisions, strict=True)

@@ -11,7 +11,6 @@ from gaia_grpc import repair
 from gaia_grpc.cli.commands import make_program
 from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import stopped_peers
-from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
@@ -63,6 +62,14 @@ def test_without_yes_it_names_the_sender_and_changes_no_byte(failed, run):
     assert "enqueue_tasks came from lms" in said
     assert STUDENT not in said
     assert "--hold-timers" not in said
+
+
+def test_for_a_command_of_the_peers_it_names_no_sender(failed, run, monkeypatch):
+    monkeypatch.setattr(repair, "PEERS_COMMANDS", ("enqueue_tasks",))
+    index = failed.add(**POISONED)
+    failed.store()
+    said = run(index)[1]
+    assert ("only a fixed version helps" in said, "stop that program" in said) == (True, False)
 
 
 def test_only_that_entry_changes_and_a_second_run_changes_nothing(failed, run):
@@ -257,7 +264,7 @@ def test_each_printed_command_removes_its_timer():
 def test_the_doctor_finds_the_entry_and_changes_nothing(failed, capsys):
     index = failed.add(**POISONED)
     before = files_of(failed.store())
-    [finding] = stopped_peers.check_log(failed.path)
+    [finding] = stopped_peers.check_log(failed.path, {})
     assert files_of(failed.path) == before
     words = ["doctor", "--cluster", f"127.0.0.1:{free_port()}", "--timeout", "0.1"]
     assert main([*words, "--data-dir", str(failed.path)]) == 1
@@ -268,23 +275,27 @@ def test_the_doctor_finds_the_entry_and_changes_nothing(failed, capsys):
     assert "if their logs say `apply_failed`, see docs/operators/recovery.md" in second
 
 
-def test_the_doctor_looks_beside_the_credentials_and_waits_for_the_lock(failed, monkeypatch):
+def test_the_doctor_waits_for_the_lock_and_says_nothing_of_a_running_peer(failed, monkeypatch):
     failed.add(**POISONED)
     running = DataDirectory.open(failed.store(), "n1")
-    monkeypatch.setenv(VARIABLE, str(failed.path / "operator.json"))
     monkeypatch.setattr(stopped_peers, "PAUSE_S", 0)
-    [finding] = stopped_peers.check_log(None)
-    assert (finding.well, finding.warning, "in use" in finding.text) == (True, True, True)
+    assert list(stopped_peers.check_log(failed.path, {})) == []
     monkeypatch.setattr(stopped_peers.time, "sleep", lambda _: running.close())
-    [finding] = stopped_peers.check_log(None)
+    [finding] = stopped_peers.check_log(failed.path, {})
     assert not finding.well
 
 
-def test_the_doctor_says_nothing_of_a_log_that_applies_or_is_missing(failed, monkeypatch):
-    monkeypatch.delenv(VARIABLE, raising=False)
-    assert list(stopped_peers.check_log(None)) == []
-    assert list(stopped_peers.check_log(failed.path)) == []
-    assert list(stopped_peers.check_log(failed.store())) == []
+@pytest.mark.parametrize("lag", [0, 1])
+def test_the_doctor_warns_against_the_repair_if_a_peer_has_applied_the_entry(failed, lag):
+    survivor = cluster_pb2.GetStatusResponse(applied_index=failed.add(**POISONED) - lag)
+    [finding] = stopped_peers.check_log(failed.store(), {"a": survivor, "b": None})
+    assert ("Don't repair" in finding.text) == (lag == 0)
+
+
+def test_the_doctor_says_nothing_of_a_log_that_applies_or_is_missing(failed):
+    for path in (None, failed.path):
+        assert list(stopped_peers.check_log(path, {})) == []
+    assert list(stopped_peers.check_log(failed.store(), {})) == []
 
 
 def test_the_doctor_names_the_peers_that_hold_timers():

@@ -45,6 +45,18 @@ class Operator:
                 said += self.gaia("repair", entry, "--data-dir", peer.data_dir, *flags)
         return line, said
 
+    def remove_cause(self, said):
+        """Steps 5 to 7; returns the output of the command that the repair has printed."""
+        names = self.cluster.node_ids
+        assert "TIMERS ARE HELD at n1, n2, n3" in self.start(names, "--hold-timers")
+        assert "FIX  timers: held at n1, n2, n3" in self.gaia("doctor", exit_code=1)
+        output = self.gaia(*shlex.split(re.search(r"then run: +gaia (.*)", said)[1]))
+        for name in names:
+            self.cluster.terminate(name, PATIENCE_S)
+            status = self.start([name])
+        assert "HELD" not in status
+        return output
+
     def start(self, names, *options):
         for name in names:
             self.cluster.respawn(name, *options)
@@ -96,7 +108,7 @@ def cluster(monkeypatch):
         yield cluster
 
 
-def test_a_cluster_survives_a_bug_in_a_command_and_one_in_a_timer(cluster, capsys):
+def test_a_cluster_survives_a_bug_in_a_command_in_a_timer_and_in_a_schedule(cluster, capsys):
     operator, acknowledged = Operator(cluster, capsys), {}
     cluster_id = cluster.status("n1").cluster_id
 
@@ -113,13 +125,13 @@ def test_a_cluster_survives_a_bug_in_a_command_and_one_in_a_timer(cluster, capsy
         acknowledged[doomed_id] = b"late"
     line, said = operator.repair()
     assert "command=advance_time timer=deadline.task:" in line
-    assert "TIMERS ARE HELD at n1, n2, n3" in operator.start(cluster.node_ids, "--hold-timers")
-    assert "FIX  timers: held at n1, n2, n3" in operator.gaia("doctor", exit_code=1)
-    assert doomed_id in operator.gaia(*shlex.split(re.search(r"then run: +gaia (.*)", said)[1]))
-    for name in cluster.node_ids:
-        cluster.terminate(name, PATIENCE_S)
-        status = operator.start([name])
-    assert "HELD" not in status
+    assert doomed_id in operator.remove_cause(said)
+
+    with writing_until_a_peer_stops(cluster, acknowledged):
+        operator.gaia("schedules", "put", "nightly", "--type", "report", "--every", "1s")
+    line, said = operator.repair()
+    assert "command=run_schedule" in line
+    assert "nightly" in operator.remove_cause(said)
 
     with connect_blocking(credentials=cluster.credentials) as client:
         found = {task_id: client.tasks.get(task_id).task.payload for task_id in acknowledged}

@@ -1,7 +1,7 @@
-"""Runs `gaia` with two bugs in apply: `python -m tests.support.buggy_peer serve ...`.
+"""Runs `gaia` with three bugs in apply: `python -m tests.support.buggy_peer serve ...`.
 
-Enqueuing a task of the type `POISON` raises, and so does the timer of any task's deadline. Both
-exceptions quote data from users, as a `KeyError` does.
+Enqueuing a task of the type `POISON` raises, and so do the timer of any task's deadline and the run
+of any schedule. The exceptions quote data from users, as a `KeyError` does.
 """
 
 import sys
@@ -21,6 +21,8 @@ def plant(set_attribute=setattr):
         for task in body.tasks if name == "enqueue_tasks" else ():
             if task.task_type == POISON:
                 raise KeyError(task.payload)
+        if name == "run_schedule":
+            raise KeyError(STUDENT)
         return result
 
     def deadline_with_bug(self, key):

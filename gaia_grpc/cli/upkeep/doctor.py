@@ -131,7 +131,7 @@ def _check_all(
 
     is_writable = any(each.writable for each in answers.values() if each)
     if not is_writable:
-        yield from check_log(data_dir)
+        yield from check_log(data_dir, answers)
     stuck = [] if silent else find_stuck(answers, ask_again)
     yield from check_peers(answers, began_ms, ended_ms, misdated, stuck)
     yield from check_timers(answers)

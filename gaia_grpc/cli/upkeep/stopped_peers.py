@@ -9,21 +9,19 @@ from pathlib import Path
 
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.peers import BUG_STEPS, Answers
-from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import GaiaError, StartupError
 
+IN_USE = "in use by another process"
 ATTEMPTS = 6
 PAUSE_S = 0.5
 """A peer that systemd restarts again and again locks its directory for part of the time."""
 
 
-def check_log(data_dir: Path | None) -> Iterator[Finding]:
-    """Replays the log of this machine's peer, if that is stopped; says nothing if it applies.
+def check_log(data_dir: Path | None, answers: Answers) -> Iterator[Finding]:
+    """Replays the log of a stopped peer; says nothing if it applies.
 
-    Without `data_dir` it tries the folder of the credentials, where a secure peer has written them.
+    That takes the peer's memory, and keeps it from starting. So it guesses no directory.
     """
-    if data_dir is None and os.environ.get(VARIABLE):
-        data_dir = Path(os.environ[VARIABLE]).parent
     if data_dir is None or not os.path.isfile(data_dir / "raft.db"):
         return
     from gaia_grpc.repair import find_failure
@@ -36,13 +34,17 @@ def check_log(data_dir: Path | None) -> Iterator[Finding]:
             if attempts_left and isinstance(error, StartupError):
                 time.sleep(PAUSE_S)
                 continue
-            yield Finding(subject, True, f"not checked: {error.message}", warning=True)
+            if IN_USE not in error.message:  # a peer that runs has no such entry
+                yield Finding(subject, True, f"not checked: {error.message}", warning=True)
             return
         if failure is not None:
             text = (
                 f"the peer stops at entry {failure.entry.term}/{failure.entry.index} at every "
                 f"start ({failure.error.message}): keep the data directories, and see {BUG_STEPS}"
             )
+            applied = (each.applied_index for each in answers.values() if each)
+            if max(applied, default=0) >= failure.entry.index:
+                text += ". Don't repair: a running peer has applied that entry"
             yield Finding(subject, False, text)
         return
 
