@@ -60,7 +60,7 @@ class Events:
 
     async def run_timers(self, end_ms):
         """Lets log time run to the end, unless that takes too many entries."""
-        log, entries_at_once = self._log, 0
+        log, entries_at_once, checked_ms = self._log, 0, {}
         for _ in range(MOST_TIMER_ENTRIES):
             due_ms = log.machine.next_due_ms()
             if due_ms is None or due_ms > end_ms:
@@ -69,21 +69,27 @@ class Events:
             entries_at_once = entries_at_once + 1 if due_ms <= log.stamp_ms else 0
             log.pass_time(max(due_ms - log.stamp_ms, 0))
             log.do(advance_time={})
-            if "schedules" in self._plan.groups and await self._run_schedules():
+            if "schedules" in self._plan.groups and (runs := await self._run_schedules()):
                 end_ms = min(end_ms, log.stamp_ms + (end_ms - log.stamp_ms) // 4)
+                # After a long outage, each entry counts only some of the missed times.
+                counted_ms = {each.name: each.checked_ms for each in runs if each.missed}
+                if any(at_ms > checked_ms.get(name, 0) for name, at_ms in counted_ms.items()):
+                    entries_at_once = 0
+                checked_ms |= counted_ms
             await settle()
         if entries_at_once > MOST_TIMER_ENTRIES - 10:
             timers = log.timers()
             log.note(Fault("timers never end", timers[0][1], str(timers[:5])))
 
     async def _run_schedules(self):
-        due = self._log.ask(due_schedules={})
+        due, runs = self._log.ask(due_schedules={}), []
         for schedule, revision in zip(due.schedules, due.revisions, strict=False):
             run = await plan_run(schedule, due.now_ms)
             run.revision = revision
             self._log.say(f"the schedule {run.name} runs {len(run.due_ms)} times")
             self._log.do(run_schedule=run)
-        return bool(due.schedules)
+            runs.append(run)
+        return runs
 
     async def wait(self, length_ms=0):
         log, users, calls = self._log, self._users, self._calls
