@@ -27,7 +27,7 @@ from gaia_grpc.testing._conformance._run import (
     SLOW_LINE,
     SLOW_UPLOAD,
 )
-from gaia_grpc.testing._conformance._work import BAD, Work
+from gaia_grpc.testing._conformance._work import BAD, OVERSIZED, SPACED, Work
 from gaia_grpc.testing.process import PORT_SHARES
 from tests.e2e.support import report
 from tests.e2e.test_other_clients import EXAMPLES, ROOT, need
@@ -240,11 +240,34 @@ def test_a_worker_that_drops_a_refused_result_fails_only_with_the_option(tmp_pat
     assert 'broke the rule "refusal": it did not call FailTask for a result' in done.stderr
 
 
+@pytest.mark.timeout(TIMEOUT_S)
+def test_a_worker_that_parses_with_int_passes_unless_it_drops_a_refused_result(tmp_path):
+    """`int` rejects the payload with leading zeros, so only the one with spaces gets a result."""
+    parses = {"float(payload)": "int(payload)"}
+    trims = {**parses, 'b"slept " + payload': 'b"slept " + payload.strip()'}
+    changes = {"parses": parses, "trims": trims, "drops": parses | DROPS_REFUSED[2]}
+    workers = [f"--worker={spoil(tmp_path / name, 'worker', changes[name])}" for name in changes]
+    done = run_conformance(workers, TRANSPORTS[0], [REFUSE_RESULT])
+    broken = [list(each["brokenRules"]) for each in json.loads(done.stdout)["programs"]]
+    assert broken == [[], [], ["refusal"]], done.stderr[-5000:]
+
+
 @pytest.mark.parametrize(
-    ("event", "rules"), [("ATTEMPT_FAILED", []), ("CLAIM_EXPIRED", ["refusal"])]
+    ("payload", "state", "event", "rules"),
+    [
+        (OVERSIZED, "FAILED", "ATTEMPT_FAILED", []),
+        (OVERSIZED, "FAILED", "CLAIM_EXPIRED", ["refusal"]),
+        (OVERSIZED, "COMPLETED", "COMPLETED", ["refusal"]),
+        (SPACED, "FAILED", "CLAIM_EXPIRED", ["refusal"]),
+        (SPACED, "COMPLETED", "COMPLETED", []),
+    ],
+    ids=["fails", "drops", "trims zeros", "drops with spaces", "trims spaces"],
 )
-def test_a_task_with_a_refused_result_must_fail_by_its_worker(tmp_path, event, rules):
-    task = task_pb2.Task(state="TASK_STATE_FAILED", history=[{"kind": f"TASK_EVENT_KIND_{event}"}])
+def test_a_task_with_a_refused_result_must_fail_by_its_worker(
+    tmp_path, payload, state, event, rules
+):
+    history = [{"kind": f"TASK_EVENT_KIND_{event}"}]
+    task = task_pb2.Task(payload=payload, state=f"TASK_STATE_{state}", history=history)
     worker = Program("worker", "true", "worker-1", tmp_path)
     Work.check_refusal(SimpleNamespace(task=lambda _: task), worker, "task-1")
     assert list(worker.broken) == rules
