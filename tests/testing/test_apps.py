@@ -57,7 +57,7 @@ def test_a_project_reaches_the_exported_cluster_only_where_it_has_no_other(clust
     with (tmp_path / "cases_of_workers.py").open("a", encoding="utf-8") as cases:
         cases.write(example)
     done = run_python(cluster1, "-m", "pytest", "-q", folder=tmp_path, timeout_s=4 * PATIENCE_S)
-    assert "19 passed" in done.stdout
+    assert "22 passed" in done.stdout
     with connect_blocking(cluster1.addresses) as client:
         tasks = [client.tasks.get(each.task_id).task for each in client.tasks.list()]
     assert sorted(json.loads(each.payload) for each in tasks) == [

@@ -28,9 +28,9 @@ def test_a_task_stays_its_fixtures_if_a_test_enqueues_its_key_again(cluster1):
     earlier = EarlierTasks()
     with connect_blocking(cluster1.addresses) as client:
         of_fixture, of_test = (client.tasks.enqueue("marked").task_id for _ in range(2))
-        earlier.belongs_to_test = False
+        earlier.fixture = "handed_in"
         earlier.after_enqueue(cluster1.addresses, "essay-1", of_fixture)
-        earlier.belongs_to_test = True
+        earlier.fixture = None
         earlier.after_enqueue(cluster1.addresses, "essay-1", of_fixture)
         earlier.after_enqueue(cluster1.addresses, "essay-2", of_test)
         earlier.end_test()
@@ -39,3 +39,19 @@ def test_a_task_stays_its_fixtures_if_a_test_enqueues_its_key_again(cluster1):
         earlier.before_enqueue(cluster1.addresses, "essay-1")
         states = [client.tasks.get(each).task.state for each in (of_fixture, of_test)]
     assert states == [TASK_STATE_PENDING, TASK_STATE_CANCELLED]
+
+
+def test_a_key_is_free_once_its_last_fixture_has_ended(cluster1):
+    earlier, counts = EarlierTasks(), []
+    with connect_blocking(cluster1.addresses) as client:
+        keyed, other = (client.tasks.enqueue("shared").task_id for _ in range(2))
+        for earlier.fixture in ("of the class", "of the module"):
+            earlier.after_enqueue(cluster1.addresses, "essay-1", keyed)
+            earlier.after_enqueue(cluster1.addresses, "", other)
+        earlier.fixture, earlier.frees_keys = None, True
+        for fixture in ("another", "of the class", "of the module"):
+            earlier.end_fixture(fixture)
+            for key in ("essay-1", ""):
+                earlier.before_enqueue(cluster1.addresses, key)
+            counts.append(len(list(client.tasks.list(task_type="shared"))))
+    assert counts == [2, 2, 1]

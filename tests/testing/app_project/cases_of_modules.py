@@ -76,3 +76,28 @@ def test_a_test_may_still_choose_another_cluster(chosen, cluster1, monkeypatch):
 
 def test_the_idle_thread_of_a_shared_worker_is_no_leak(shared_worker, no_leaks):
     assert shared_worker.tasks.run("echo", b"1") == b"1"
+
+
+@pytest.fixture(scope="class")
+def handed_in(chosen):
+    left.append(mark.enqueue_blocking("a shared essay", idempotency_key="essay-4"))
+    return left[-1]
+
+
+class TestWithAFixture:
+    def test_its_key_finds_its_task(self, chosen, handed_in, gaia_worker):
+        gaia_worker(app)
+        again = mark.enqueue_blocking("a shared essay", idempotency_key="essay-4")
+        assert again.task_id == handed_in.task_id
+        assert handed_in.result_blocking(timeout=60) == 3
+
+
+class TestWithTheSameFixture(TestWithAFixture):
+    """The fixture ends, begins again, and gets its old task."""
+
+
+def test_the_key_of_an_ended_fixture_is_free(chosen, gaia_worker):
+    gaia_worker(app)
+    handle = mark.enqueue_blocking("a shared essay", idempotency_key="essay-4")
+    assert handle.task_id != left[-1].task_id
+    assert handle.result_blocking(timeout=60) == 3
