@@ -164,3 +164,14 @@ def test_the_configuration_of_an_application_stays(has_handler) -> None:
     structlog.get_logger().info("graded")
     found = ['{"event": "graded"}' in each.getvalue() for each in (own, ours)]
     assert found == [has_handler, not has_handler]
+
+
+def test_what_another_formatter_has_added_to_a_record_is_no_field() -> None:
+    logging.root.handlers.clear()
+    configure_logs("info", "text", stream := io.StringIO(), force=False)
+    record = logging.makeLogRecord({"name": "django", "msg": "slow query", "school": "oak"})
+    logging.Formatter("%(asctime)s %(message)s").format(record)
+    logging.root.handlers[0].handle(record)
+    assert stream.getvalue().count("slow query") == 1
+    assert "school=oak" in stream.getvalue()
+    assert "asctime" not in stream.getvalue()
