@@ -1,0 +1,113 @@
+"""When a worker looks at Django's connections, with stand-ins for Django and its drivers."""
+
+import asyncio
+import gc
+import sys
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import pytest
+
+from gaia_grpc.client._handlers._django_connection import WatchedConnection
+from gaia_grpc.client._handlers._threads import HandlerThread, ThreadPool
+from tests.support.virtual_cluster import pass_time
+from tests.support.virtual_time import in_virtual_time
+
+
+@pytest.fixture
+def django(monkeypatch):
+    django = Mock(connections={}, settings=SimpleNamespace(configured=True, DATABASES={}))
+    for name in ("django.db", "django.conf"):
+        monkeypatch.setitem(sys.modules, name, django)
+    return django
+
+
+class Cursor:
+    def __init__(self, **attributes):
+        vars(self).update(attributes)
+
+
+def watch(django):
+    wrapper = Mock(alias="default", in_atomic_block=False, make_cursor=lambda cursor: cursor)
+    django.connections["default"] = wrapper
+    return wrapper, WatchedConnection(wrapper)
+
+
+@pytest.mark.parametrize(
+    ("attributes", "is_open"),
+    [
+        ({"closed": True, "connection": "open"}, False),
+        ({"closed": False, "connection": "open"}, True),
+        ({"connection": None}, False),
+        ({"connection": "open"}, True),
+        ({}, True),
+    ],
+    ids=["psycopg closed", "psycopg open", "MySQL closed", "MySQL open", "unknown driver"],
+)
+def test_only_an_open_cursor_causes_a_collection_and_keeps_its_connection(
+    django, monkeypatch, attributes, is_open
+):
+    monkeypatch.setattr(gc, "collect", collect := Mock())
+    wrapper, watched = watch(django)
+    cursor = wrapper.make_cursor(Cursor(**attributes))
+    watched.leave_to_cursors()
+    assert (collect.called, "default" not in django.connections) == (is_open, is_open)
+    assert not wrapper._close.called
+    del cursor
+    assert wrapper._close.called == is_open
+
+
+def test_a_young_cursor_that_is_garbage_causes_no_full_collection(django, monkeypatch):
+    wrapper, watched = watch(django)
+    garbage, generations = [wrapper.make_cursor(Cursor())], []
+    monkeypatch.setattr(gc, "collect", lambda each: (generations.append(each), garbage.clear()))
+    watched.leave_to_cursors()
+    assert (generations, list(django.connections)) == ([1], ["default"])
+
+
+@pytest.fixture
+def checks_s(monkeypatch):
+    """The times at which threads are given work, as to check their connections."""
+    times_s, put = [], HandlerThread.put
+
+    def noting(thread, work):
+        times_s.append(asyncio.get_running_loop().time())
+        put(thread, work)
+
+    monkeypatch.setattr(HandlerThread, "put", noting)
+    return times_s
+
+
+@pytest.mark.parametrize(
+    ("entries", "expected_s"),
+    [
+        ([{"CONN_MAX_AGE": each} for each in (600, 0.5, 600, 0, None)], [1.5, 601]),
+        ([{}], []),
+        ([None], []),
+    ],
+    ids=["several ages", "default", "wrong"],
+)
+@in_virtual_time
+async def test_an_idle_thread_checks_once_for_each_maximum_age(
+    django, checks_s, entries, expected_s
+):
+    django.settings.DATABASES = dict(enumerate(entries))
+    pool = ThreadPool(1, print)
+    pool.give_back(pool.take("handler"))
+    began_s = pool.loop.time()
+    await pass_time(3_600)
+    pool.close()
+    assert [each - began_s for each in checks_s] == pytest.approx(expected_s)
+
+
+@in_virtual_time
+async def test_a_thread_that_was_taken_or_has_ended_checks_nothing(django, checks_s):
+    django.settings.DATABASES = {"a": {"CONN_MAX_AGE": 5}, "b": {"CONN_MAX_AGE": 7}}
+    pool = ThreadPool(1, print)
+    pool.give_back(pool.take("handler"))
+    thread = pool.take("handler")
+    await pass_time(60)
+    pool.give_back(thread)
+    pool.close()
+    await pass_time(60)
+    assert checks_s == []
