@@ -57,6 +57,15 @@ def test_only_an_open_cursor_causes_a_collection_and_keeps_its_connection(
     assert wrapper._close.called == is_open
 
 
+@pytest.mark.parametrize("state", [{"in_atomic_block": True}, {"connection": None}])
+def test_a_transaction_or_a_closed_connection_is_not_left_to_a_cursor(django, state):
+    wrapper, watched = watch(django)
+    _cursor = wrapper.make_cursor(Cursor())
+    wrapper.configure_mock(rollback_exc="the cause", **state)
+    watched.leave_to_cursors()
+    assert (wrapper.rollback_exc, list(django.connections)) == ("the cause", ["default"])
+
+
 def test_a_young_cursor_that_is_garbage_causes_no_full_collection(django, monkeypatch):
     wrapper, watched = watch(django)
     garbage, generations = [wrapper.make_cursor(Cursor())], []

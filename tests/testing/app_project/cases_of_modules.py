@@ -93,7 +93,7 @@ class TestWithAFixture:
 
 
 class TestWithTheSameFixture(TestWithAFixture):
-    """The fixture ends, begins again, and gets its old task."""
+    """The fixture has ended, and enqueues its key again."""
 
 
 def test_the_key_of_an_ended_fixture_is_free(chosen, gaia_worker):
