@@ -175,12 +175,27 @@ async def burst(way: str) -> None:
         await sync_to_async(query_beside_the_others)()
 
 
+has_session, may_end = threading.Event(), asyncio.Event()
+
+
 @app.task("outlast")
-async def outlast(seconds: float) -> bool:
+async def outlast(_: str) -> bool:
     """Returns whether the attempt has kept its session."""
     backend = await sync_to_async(query)("select pg_backend_pid()")
-    await asyncio.sleep(seconds)
+    has_session.set()
+    await may_end.wait()
     return backend == await sync_to_async(query)("select pg_backend_pid()")
+
+
+@app.task("query_later")
+def query_later(_: str) -> None:
+    has_session.wait()
+    query("select 1")
+
+
+@app.task("end_outlasting")
+async def end_outlasting(_: str) -> None:
+    may_end.set()
 
 
 @app.task("fork")

@@ -55,7 +55,11 @@ async def test_only_idle_threads_close_their_connections_after_the_maximum_age(
     ways = ["async", "async", "step", "step", "thread", "thread"]
     async with working("cursor", max_age=1, slots=len(ways)) as client:
         await asyncio.gather(*(run(client, "burst", way) for way in ways))
-        assert await run(client, "outlast", 2.5)  # in one of these threads
+        outlasting = asyncio.create_task(run(client, "outlast"))  # in one of these threads
+        await run(client, "query_later")
+        await until_at_most(1)  # even a thread that became idle later has closed its own
+        await run(client, "end_outlasting")
+        assert await outlasting
         await until_at_most(0)
 
 
