@@ -204,7 +204,10 @@ async def test_a_student_goes_on_and_the_teacher_leads(client):
         with pytest.raises(FailedPreconditionError) as refused:
             await client.answers.submit("5b", "ana", "gaia", first, "2", hold_key=key)
         assert refused.value.instance_reason == reason
-    assert await client.sets.lead("5b", made.set_id, paused=False, paced_question_id="") == made
+    ended = await client.sets.lead("5b", made.set_id, paused=False, paced_question_id="")
+    assert len(ended.lead_times_ms) == 2
+    ended.ClearField("lead_times_ms")
+    assert ended == made
     await client.sets.set_state("5b", made.set_id, CLOSED)
     [closed] = (await client.sets.work("5b", "ana", hold_key=KEY * 3, with_closed=True)).closed_sets
     [read] = (await client.sets.work("5b", "ana", hold_key=KEY * 3, set_id=closed.set_id)).sets

@@ -62,7 +62,7 @@ LOG_TIMES: Final[Mapping[str, str]] = {
     "Place": "since_ms",
     "PrincipalRecord": "create_ms",
     "QuestionRecord": "update_ms",
-    "QuestionSet": "update_ms open_ms lead_end_ms",
+    "QuestionSet": "update_ms open_ms lead_end_ms lead_times_ms",
     "ResultsRecord": "last_ms",
     "ScheduleStatus": "checked_time",
     "SchoolRecord": "update_ms",

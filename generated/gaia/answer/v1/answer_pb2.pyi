@@ -288,6 +288,7 @@ class QuestionSet(_message.Message):
     ANSWERS_EXPIRE_MS_FIELD_NUMBER: _builtins.int
     RESULTS_EXPIRE_MS_FIELD_NUMBER: _builtins.int
     REOPENED_COUNT_FIELD_NUMBER: _builtins.int
+    LEAD_TIMES_MS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     set_id: _builtins.str
@@ -340,6 +341,12 @@ class QuestionSet(_message.Message):
     def revealed_question_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Questions whose answers were shown, so that they take no more; in the order of the set."""
 
+    @_builtins.property
+    def lead_times_ms(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """Begin and end of the last 10 times that the open set was paused or paced, oldest first. The
+        last end is missing while the set is paused or paced. Empty below feature level 32.
+        """
+
     def __init__(
         self,
         *,
@@ -364,10 +371,11 @@ class QuestionSet(_message.Message):
         answers_expire_ms: _builtins.int = ...,
         results_expire_ms: _builtins.int = ...,
         reopened_count: _builtins.int = ...,
+        lead_times_ms: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expire_ms", b"answers_expire_ms", "answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "due_ms", b"due_ms", "keeps_results", b"keeps_results", "lead_end_ms", b"lead_end_ms", "open_ms", b"open_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "question_ids", b"question_ids", "reopened_count", b"reopened_count", "results_expire_ms", b"results_expire_ms", "results_expired", b"results_expired", "revealed_question_ids", b"revealed_question_ids", "set_id", b"set_id", "shows_right_answers", b"shows_right_answers", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers_expire_ms", b"answers_expire_ms", "answers_expired", b"answers_expired", "classroom_id", b"classroom_id", "decimal_comma", b"decimal_comma", "due_ms", b"due_ms", "keeps_results", b"keeps_results", "lead_end_ms", b"lead_end_ms", "lead_times_ms", b"lead_times_ms", "open_ms", b"open_ms", "paced_question_id", b"paced_question_id", "paused", b"paused", "question_ids", b"question_ids", "reopened_count", b"reopened_count", "results_expire_ms", b"results_expire_ms", "results_expired", b"results_expired", "revealed_question_ids", b"revealed_question_ids", "set_id", b"set_id", "shows_right_answers", b"shows_right_answers", "state", b"state", "title", b"title", "update_ms", b"update_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

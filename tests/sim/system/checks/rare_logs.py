@@ -282,6 +282,9 @@ def listing():
     log.publish([("correct", 20, log.now_ms + 1)], student="b")
     for _ in range(4):
         log.advance(5_000)
+    late = {"alert_id": log.alerts(student_id="b")[0].alert_id, "answers_until_ms": log.now_ms}
+    log.do(end_lesson={"classroom_id": ROOM})
+    log.apply_fields(resolve_alert={**late, "teacher_id": "kim"})
     return log
 
 
