@@ -263,6 +263,47 @@ def test_the_extra_rows_of_an_export_are_no_students(text):
     assert (found.names, found.question) == (BOTH, None)
 
 
+HEADER = "Last name,First name,Email address,Essay\n"
+GRADES = "Müller,Lena,lena@example.org,8\nChen,Bo,bo@example.org,7\n"
+
+
+@pytest.mark.parametrize(
+    ("text", "asked"),
+    [
+        (f"{HEADER}Date,,,Sep 1\nPoints,,,10\n{GRADES}", ["Date", "Points"]),
+        (f"Apellidos,Nombre,Correo,Tarea\nFecha,,,1\nPuntos,,,10\n{GRADES}", ["Fecha", "Puntos"]),
+        (f"{HEADER}{GRADES}Overall average,,,7.50", ["Overall average"]),
+        (f"{HEADER}{GRADES}Dana Fox,,,", ["Dana Fox"]),
+        (f"{HEADER}{GRADES},Sari,,", ["Sari"]),
+        (f"{HEADER}{GRADES}王芳,,,", ["王芳"]),
+    ],
+)
+def test_only_the_teachers_answer_drops_half_a_name_without_an_address(text, asked):
+    unanswered, yes, no = (
+        read_class_list("", text.encode(), Answer(each)) for each in (None, True, False)
+    )
+    for found in (unanswered, yes, no):
+        assert (found.question.heading, found.question.columns) == (" / ".join(asked), [])
+    assert sorted(unanswered.names) == sorted(no.names) == sorted(BOTH + asked)
+    assert (yes.names, len(yes.left_out)) == (BOTH, len(asked))
+
+
+@pytest.mark.parametrize(
+    ("text", "more"),
+    [
+        (f"{HEADER}{GRADES}Fox,Dana,,", ["Dana Fox"]),
+        (f"{HEADER}{GRADES}Sari,,sari@example.org,", ["Sari"]),
+        (f"{HEADER}{GRADES}Fox,Dana,,\nLi,Wu,,\nSari,,,", ["Dana Fox", "Wu Li", "Sari"]),
+        (f"{HEADER}Points Possible,,,10\n{GRADES}", []),
+        (f"{HEADER}{GRADES},,,7.50\nTotal,,,15", []),
+        ("Name,Email\nLena Müller,l@example.org\nBo Chen,b@example.org\nSari,", ["Sari"]),
+    ],
+)
+def test_other_rows_of_a_table_with_addresses_get_no_question(text, more):
+    found = read_class_list("", text.encode())
+    assert (found.names, found.question) == (BOTH + more, None)
+
+
 def test_a_remark_and_a_sum_below_a_header_are_left_out():
     found = read_class_list("", b"First name;Last name\nBo;Chen\nPrinted:;today\nTotal;1")
     assert (found.names, len(found.left_out)) == (["Bo Chen"], 2)

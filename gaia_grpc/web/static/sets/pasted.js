@@ -18,6 +18,8 @@ const NO_ANSWER = {};
 const firstLineOf = (text) => text.trim().split("\n")[0] ?? "";
 /** @param {Answer} answer */
 const isAnswered = (answer) => Boolean(answer.header || answer.no_header);
+/** Returns the rows below a known header that a question names. @param {Read} found */
+const rowsAskedIn = ({ question }) => (question?.columns.length === 0 ? question.heading : "");
 
 /**
  * @param {Socket} socket
@@ -29,10 +31,14 @@ export function useNames(socket, others = []) {
   const [isBusy, setBusy] = useState(false);
   const beside = others.join("\n");
   // An answer holds for as long as the list begins with the same line.
-  const [given, setGiven] = useState({ line: "", answer: NO_ANSWER });
-  const answer = given.line === firstLineOf(text) ? given.answer : NO_ANSWER;
+  const [given, setGiven] = useState({ line: "", rows: "", answer: NO_ANSWER });
+  // An answer about other rows would drop a student whom the teacher has typed in since.
+  /** @param {Read} found */
+  const asksAnew = (found) => ![given.rows, ""].includes(rowsAskedIn(found));
+  const answer = given.line === firstLineOf(text) && !asksAnew(last) ? given.answer : NO_ANSWER;
   /** @param {Answer} next */
-  const setAnswer = (next) => setGiven({ line: firstLineOf(text), answer: next });
+  const setAnswer = (next) =>
+    setGiven({ line: firstLineOf(text), rows: rowsAskedIn(last), answer: next });
   const isRead = text === last.text && answer === last.answer;
   /** @type {(source: File | string, said?: Answer) => Promise<Read>} */
   const read = (source, said = answer) =>
@@ -75,7 +81,8 @@ export function useNames(socket, others = []) {
     const found = isRead && last.names ? last : await read(text);
     setBusy(false);
     setLast(found);
-    return found.question && !(isAnswered(answer) && found.names?.length) ? undefined : found.names;
+    const isSettled = isAnswered(answer) && !asksAnew(found) && found.names?.length;
+    return found.question && !isSettled ? undefined : found.names;
   };
   return { text, setText, last, pick, settle, isBusy, answer, setAnswer };
 }
