@@ -89,3 +89,20 @@ def test_it_is_refused_for_an_alert_that_rested_on_a_corrected_mark():
     answer(quiz, "hhh", app=APP)
     quiz.mark(CORRECT, answer_id)
     assert close(quiz, *quiz.alerts()).refusal.reason == "ALERT_RESOLVED"
+
+
+def test_it_is_refused_for_the_alert_of_a_replay():
+    lesson = known_app(*NO_RISK)
+    lesson.errors(*range(5), timeline_id="t", sent_at_ms=lesson.now_ms)
+    later_ms = lesson.now_ms + 600_000
+    lesson.publish([("correct", 1, later_ms)], timeline_id="t", sent_at_ms=later_ms)
+    (alert,) = lesson.alerts(timeline_id="t")
+    assert close(lesson, alert).refusal.reason == "ALERT_RESOLVED"
+
+
+def test_it_is_refused_for_an_operators_alert():
+    lesson = known_app()
+    for lost in (True, False):
+        lesson.do(report_peer={"node_id": "n2", "lost": lost})
+    (alert,) = lesson.alerts(kind="ALERT_KIND_OPERATIONAL")
+    assert close(lesson, alert).refusal.reason == "ALERT_RESOLVED"
