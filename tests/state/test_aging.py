@@ -17,6 +17,7 @@ from tests.support.quick_run import few
 pytestmark = [pytest.mark.slow, pytest.mark.uncounted]
 
 MINUTE, HOUR, DAY = 60_000, 3_600_000, 86_400_000
+SNAPSHOT = "the start of a snapshot"
 SMALL_STEPS = {
     "access.table.REMOVED_AT_ONCE": 3,
     "alerts.retention.MAX_DROPS": 3,
@@ -56,7 +57,7 @@ class Metered(School):
         with counted_lines() as lines:
             encoder = self.machine.begin_snapshot()
         encoder.close()
-        self._note("the start of a snapshot", lines)
+        self._note(SNAPSHOT, lines)
 
     def _note(self, name, lines):
         self.most[name] = max(self.most[name], lines.count)
@@ -219,7 +220,7 @@ def sessions_and_locks(size):
 
 
 def sign_ins(size):
-    log = Metered().secure()
+    log = Metered(("classroom.max_classrooms", 2 * size)).secure()
     log.add("door", ROLE_DOOR, id_prefixes=["lms:"])
     for names in rounds(size):
         for name in names:
@@ -247,6 +248,13 @@ TABLES = (
     sessions_and_locks,
     sign_ins,
 )
+LISTED_AT_SNAPSHOT = {
+    alerts_and_interventions: 1,  # one line for each classroom with lessons
+    answers: 3 * 2 / 10,  # three lines for each classroom; two rounds of classes of ten
+    sign_ins: 2 + 1,  # one line for each classroom of two rounds, and for each principal of one
+}
+"""The start of a snapshot lists all classrooms and principals, whose numbers have their own limits.
+These tables add them with their size, so they may take this many more lines for each unit of it."""
 
 
 @pytest.mark.parametrize("size", few([20, 200], 1))
@@ -255,6 +263,7 @@ def test_the_largest_entry_is_as_large_at_ten_times_the_bound(monkeypatch, run, 
     for name, value in SMALL_STEPS.items():
         monkeypatch.setattr(f"gaia_grpc.state.{name}", value)
     small, large = run(size).most, run(10 * size).most
+    large[SNAPSHOT] -= 9 * size * LISTED_AT_SNAPSHOT.get(run, 0)
     assert small.keys() == large.keys()
     grown = {
         name: (lines, large[name])

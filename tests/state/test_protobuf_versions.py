@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 DEPENDENCIES = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
 [SUPPORTED] = [line for line in DEPENDENCIES if re.match(r"protobuf\b", line)]
 [OLDEST] = re.findall(r">=([\d.]+)", SUPPORTED)
-PIP = (sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check")
+PIP = (sys.executable, "-m", "pip", "--disable-pip-version-check")
 REPLAY = """
 import hashlib, google.protobuf
 from tests.state.snapshot_checks import busy_log, whole
@@ -66,7 +66,7 @@ def test_each_version_of_protobuf_gives_the_same_hashes(tmp_path: Path) -> None:
     tried = {}
     for number, wanted in enumerate(versions()):
         folder = tmp_path / str(number)
-        pip("install", "--no-deps", "--target", str(folder), wanted)
+        pip("install", "--quiet", "--no-deps", "--target", str(folder), wanted)
         version, *found = replay(folder)
         tried[version] = found
     assert OLDEST in tried

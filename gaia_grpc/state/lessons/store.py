@@ -207,6 +207,7 @@ class LessonStore:
     # --- snapshots
 
     def _freeze(self) -> Iterator[bytes]:
+        # Metrics may name any classroom, so only `lesson.max_records` bounds the number of books.
         return self.copies.freeze([self.books[each] for each in sorted(self.books)])
 
     def _load(self, data: bytes) -> None:

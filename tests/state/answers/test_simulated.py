@@ -61,6 +61,9 @@ class RandomLesson(Quiz):
         elif choice < 81 and some:
             verdict = draw.choice([0, verdict, verdict])
             self.mark(verdict, *some, hint=draw.choice(["", "look"]))
+            for each in some:  # they may expire in this entry, after the mark has counted
+                final = verdict or self.automatic.get(each, 0)
+                self.recorded[each] = (self.recorded[each][0], final)
             self.by_teacher |= dict.fromkeys(some, verdict)
         elif choice < 87:
             self.put(question_id, teacher_marks_all=draw.random() < 0.2)
