@@ -44,14 +44,14 @@ def watch(django):
     ],
     ids=["psycopg closed", "psycopg open", "MySQL closed", "MySQL open", "unknown driver"],
 )
-def test_only_an_open_cursor_causes_a_collection_and_keeps_its_connection(
+def test_only_an_open_cursor_keeps_its_connection_and_none_causes_a_collection(
     django, monkeypatch, attributes, is_open
 ):
     monkeypatch.setattr(gc, "collect", collect := Mock())
     wrapper, watched = watch(django)
     cursor = wrapper.make_cursor(Cursor(**attributes))
     watched.leave_to_cursors()
-    assert (collect.called, "default" not in django.connections) == (is_open, is_open)
+    assert (collect.called, "default" not in django.connections) == (False, is_open)
     assert not wrapper._close.called
     del cursor
     assert wrapper._close.called == is_open
@@ -64,14 +64,6 @@ def test_a_transaction_or_a_closed_connection_is_not_left_to_a_cursor(django, st
     wrapper.configure_mock(rollback_exc="the cause", **state)
     watched.leave_to_cursors()
     assert (wrapper.rollback_exc, list(django.connections)) == ("the cause", ["default"])
-
-
-def test_a_young_cursor_that_is_garbage_causes_no_full_collection(django, monkeypatch):
-    wrapper, watched = watch(django)
-    garbage, generations = [wrapper.make_cursor(Cursor())], []
-    monkeypatch.setattr(gc, "collect", lambda each: (generations.append(each), garbage.clear()))
-    watched.leave_to_cursors()
-    assert (generations, list(django.connections)) == ([1], ["default"])
 
 
 @pytest.fixture

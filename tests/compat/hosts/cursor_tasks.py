@@ -58,11 +58,10 @@ def insert_by_cursor() -> None:
         cursor.execute(INSERT, ["Anna"])
 
 
-def insert_by_old_cursor() -> None:
+def insert_by_many() -> None:
     cursor = connection.cursor()
-    gc.collect(1)  # now only a full collection finds it
     with suppress(IntegrityError):
-        cursor.execute(INSERT, ["Anna"])
+        cursor.executemany(INSERT, [["Anna"]])
 
 
 def insert_by_model() -> None:

@@ -29,7 +29,7 @@ def until_at_most(database):
 async def test_a_caught_error_keeps_no_connection(working, until_at_most, recipe):
     async with working("cursor", slots=2, pool=recipe, closes=recipe) as client:
         for kind in ("catch", "catch_in_thread"):
-            for way in ("cursor", "old_cursor", "model", "transaction"):
+            for way in ("cursor", "many", "model", "transaction"):
                 for _ in range(3):  # more than the pool has
                     await run(client, kind, way)
                 assert await run(client, "open_on_sqlite") == 0, (kind, way)
