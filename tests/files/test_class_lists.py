@@ -316,3 +316,23 @@ def test_the_columns_have_no_heading_if_it_is_denied():
 
 def test_a_typed_test_student_stays():
     assert read_class_list("", b"Bo Chen\nTest Student").names == ["Bo Chen", "Test Student"]
+
+
+def test_in_a_list_of_first_names_a_missing_address_makes_no_heading():
+    text = "First name,Parent email\nAna,a@x.org\nBen,\nCem,c@x.org\nDana,\nEva,e@x.org"
+    found = read_class_list("", text.encode())
+    assert (found.names, found.question) == (["Ana", "Ben", "Cem", "Dana", "Eva"], None)
+
+
+@pytest.mark.parametrize(
+    ("header", "row"),
+    [
+        ("Name,Vorname,E-Mail", "Punkte"),
+        ("Nom,Prénom,Adresse de courriel", "Moyenne globale"),
+        ("Nombre,Apellidos,Correo", "Promedio general"),
+    ],
+)
+def test_it_asks_about_a_lone_cell_under_a_heading_that_could_mean_the_whole_name(header, row):
+    students = "Berg,Ana,a@x.org,8\nCole,Ben,b@x.org,7\nDiaz,Eva,e@x.org,7"
+    found = read_class_list("", f"{header},Nota\n{students}\n{row},,,7".encode())
+    assert found.question.heading == row

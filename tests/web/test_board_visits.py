@@ -100,6 +100,8 @@ async def test_no_help_needed_counts_after_a_recovery_or_the_board_says_so(site,
                     await expect(seat).to_have_text("lesson over")
                     await expect(page.locator(".notice")).to_have_count(0)
                 else:
-                    await expect(page.locator(".notice")).to_contain_text("had already ended")
+                    await expect(page.locator(".notice")).to_have_text(
+                        "The alert had already ended."
+                    )
                     await expect(summary).to_contain_text("Not reached")
                     await expect(seat).to_have_text("not reached")

@@ -196,6 +196,8 @@ function Notice({ lostAt, savedAt, silence }) {
     (room.value.classroom?.school_left && [words.schoolLeft, words.schoolLeftHelp]) ||
     (lostAt && [words.notLive(exactTimeOf(lostAt)), words.notLiveHelp]) ||
     (lostSince(savedAt) && [words.cantSave, words.cantSaveHelp]) ||
+    // The lesson's record is usually right even so: a colleague or a corrected mark may have ended it.
+    (trouble.value === words.alertHadEnded && [trouble.value]) ||
     (trouble.value && [words.failed(trouble.value)]) ||
     (silence && [words.silent(silence.ids.size, timeOf(wallOf(silence.at))), words.silentHelp]) ||
     (isMuted.value && [words.muted]) ||

@@ -174,7 +174,7 @@ export const board = {
   send: "Senden",
   taken: (who) => `${who} ist da`,
   failed: (what) => `Das wurde nicht gespeichert: ${what}`,
-  alertHadEnded: "Der Hinweis war schon beendet. In der Zusammenfassung kann „Nicht erreicht“ stehen.",
+  alertHadEnded: "Der Hinweis war schon beendet.",
 
   back: (count) => (count ? `Als Nächstes: noch ${count}` : "Als Nächstes"),
   atWork: "Bei der Arbeit.",

@@ -180,7 +180,7 @@ export const board = {
   send: "Send",
   taken: (who) => `${who} is there`,
   failed: (what) => `That was not saved: ${what}`,
-  alertHadEnded: "The alert had already ended, so the summary may say “Not reached”.",
+  alertHadEnded: "The alert had already ended.",
 
   // One student.
   back: (count) => (count ? `Who next: ${count} more` : "Who next"),

@@ -175,7 +175,7 @@ export const board = {
   send: "Enviar",
   taken: (who) => `${who} está ahí`,
   failed: (what) => `No se ha guardado: ${what}`,
-  alertHadEnded: "El aviso ya había terminado, así que el resumen puede decir «Sin atender».",
+  alertHadEnded: "El aviso ya había terminado.",
 
   back: (count) => (count ? `A quién atender: ${count} más` : "A quién atender"),
   atWork: "Trabajando.",
