@@ -123,6 +123,18 @@ def test_a_message_is_sent_once_for_each_id_and_shown_as_unread(gaia, tasks):
     assert "unread messages 2" in " ".join(gaia("tasks", "get", flow)[1].split())
 
 
+def test_a_flow_that_has_continued_as_new_shows_its_round(gaia, tasks, cluster3):
+    tasks.enqueue("rounds")
+    with connect_blocking(cluster3.addresses, timeout=PATIENCE_S) as client:
+        session_id = client.sessions.register("rounds").session.session_id
+    [flow] = tasks.claim(session_id, task_types=["rounds"]).tasks
+    assert "round " not in gaia("tasks", "get", flow.task_id)[1]
+    tasks.continue_as_new(flow, b"next")
+    shown = " ".join(gaia("tasks", "get", flow.task_id)[1].split())
+    assert "round 1" in shown
+    assert "it continues as new" in shown
+
+
 @pytest.mark.parametrize("count", [1, 2])
 def test_a_requeue_from_the_start_reports_the_unread_messages(gaia, tasks, count):
     flows = [tasks.enqueue("chat", delay=600).task_id for _ in range(count)]

@@ -1,12 +1,15 @@
 """Batching and retries of a handler's output."""
 
 import asyncio
+from unittest.mock import AsyncMock
 from zlib import crc32
 
 import pytest
+from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.client._tasks import _output_writer
 from gaia_grpc.client._tasks._output_writer import MAX_WRITE_BYTES, MIN_SKIPPED_BYTES, OutputWriter
+from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.errors import OutcomeUnknownError, OutOfRangeError
 
 LONG = b"x" * MIN_SKIPPED_BYTES
@@ -102,5 +105,17 @@ async def test_a_checksum_with_an_unknown_outcome_is_retried(monkeypatch):
     assert sent == [(len(LONG), crc32(LONG))] * 2
 
 
-async def test_output_that_continues_kept_bytes_has_no_checksum():
-    assert await sent_by([LONG, None], offset=5) == [(5, LONG)]
+async def test_a_checksum_and_its_minimum_leave_out_the_bytes_of_earlier_rounds():
+    assert await sent_by([LONG, None], offset=5) == [(5 + len(LONG), crc32(LONG))]
+    assert await sent_by([LONG[1:], None], offset=5) == [(5, LONG[1:])]
+
+
+@pytest.mark.parametrize(("number", "has_checksum"), [(0, False), (1, True)])
+async def test_output_that_continues_the_kept_bytes_of_a_checkpoint_has_no_checksum(
+    number, has_checksum
+):
+    client, task = AsyncMock(), Task(kept_output_bytes=5, child_count=1, round=number)
+    claim = HeldClaim(client, task, draw=None, on_lost=None, on_extended=None, on_error=None)
+    claim.write_again(LONG)
+    await claim.output.flush()
+    assert (client.tasks.write.call_args.kwargs["skipped_crc32"] is not None) == has_checksum

@@ -33,6 +33,7 @@ async def test_a_flow_is_warned_once_before_its_steps_are_too_large(caplog):
     await attempt(body)
     assert (counts, warnings(caplog)) == ([0] * 7 + [1] * 2, [NEAR + "the 1 MiB for its steps"])
     assert "continue in a new task" in caplog.text
+    assert "return flow.continue_as_new(state)" in caplog.text
 
 
 @pytest.mark.parametrize(("size", "count"), [(4, 0), (5, 1), (6, 1), (7, 1), (8, 1)])
@@ -68,7 +69,7 @@ async def test_a_flow_is_warned_once_before_its_mailbox_is_full(
     await attempt(body, signals={inbox: [After(gap_s * at, "a") for at in range(10)]})
     assert list(counts.values()) == [0] * 8 + [1] * 2
     assert warnings(caplog) == [NEAR + "its mailbox inbox"]
-    assert "continue in a new flow" in caplog.text
+    assert "return flow.continue_as_new(state)" in caplog.text
 
 
 async def query(awaitable):

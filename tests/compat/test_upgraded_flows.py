@@ -37,7 +37,7 @@ def variables_of(release, folder):
 
 
 @contextmanager
-def worker_process(cluster, name, version, variables):
+def worker_process(cluster, name, version, variables, program=shared_waits):
     """Yields a context manager, during which the worker runs."""
 
     def toggle():
@@ -50,7 +50,7 @@ def worker_process(cluster, name, version, variables):
         yield
         assert toggle() == "stopped"
 
-    command = [sys.executable, "-P", shared_waits.__file__, ",".join(cluster.addresses), name]
+    command = [sys.executable, "-P", program.__file__, ",".join(cluster.addresses), name]
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
     with subprocess.Popen(command, env=peer_environment(variables), **pipes) as process:
         try:

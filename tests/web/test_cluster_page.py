@@ -330,6 +330,22 @@ async def test_a_chat_names_its_mailbox_and_counts_unread_messages(site: Site) -
     await tasks.cancel(flow.task_id)
 
 
+async def test_a_flow_shows_its_round_and_its_newest_output(site: Site) -> None:
+    tasks, sessions = site.client.tasks, site.client.sessions
+    session_id = (await sessions.register("rounds")).session.session_id
+    task_id = (await tasks.enqueue("rounds")).task_id
+    for output in (bytes(600 << 10), b"the newest answer"):
+        [flow] = (await tasks.claim(session_id, task_types=["rounds"], wait=30)).tasks
+        for offset in range(0, len(output), 200 << 10):
+            await tasks.write(flow, output[offset : offset + (200 << 10)], offset=offset)
+        await tasks.continue_as_new(flow, b"next")
+    await sessions.deregister(session_id)
+    async with visit(site.browser, site.link(f"/cluster/tasks/{task_id}")) as operator:
+        await expect(operator.page.locator(".properties")).to_contain_text("Round2")
+        await expect(operator.page.locator("main")).to_contain_text("the newest answer")
+    await tasks.cancel(task_id)
+
+
 async def test_a_failed_flow_leads_to_the_line_that_raised(site: Site) -> None:
     flow, child = await fail_flow(site.client, 25, "<b>Ice</b> floats")
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:

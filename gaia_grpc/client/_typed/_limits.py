@@ -14,14 +14,14 @@ from gaia_grpc.errors import GaiaError
 
 WARNING_PERCENT = 80
 NEAR_LIMIT = "task %s has used %d %% of %s; %s"
-NEW_FLOW = "before it is full, continue in a new flow"
+NEW_ROUND = "before it is full, begin a new round with `return flow.continue_as_new(state)`"
 
 
 def is_near(used: int, limit: int) -> bool:
     return 100 * used >= WARNING_PERCENT * limit
 
 
-def warn_of_limit(task_id: str, limit: str, advice: str = NEW_FLOW) -> None:
+def warn_of_limit(task_id: str, limit: str, advice: str = NEW_ROUND) -> None:
     LOG.warning(NEAR_LIMIT, task_id, WARNING_PERCENT, limit, advice)
 
 

@@ -9,12 +9,11 @@ Like the other children of the round, they are no longer needed, and expire afte
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Final
 
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.common.task_parts import MESSAGE_SUFFIX, wait_key
+from gaia_grpc.common.task_parts import MESSAGE_SUFFIX, ROUND_MS, wait_key
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.limits.usage import checked
@@ -22,9 +21,6 @@ from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import CONTINUED_TEXT, RELEASED, TaskEndings
 from gaia_grpc.state.tasks.record import Task
 from gaia_grpc.state.tasks.store import TaskStore
-
-ROUND_MS: Final = 1_000
-"""Between the starts of rounds that read no message, so that a mistake can't fill the log."""
 
 
 class TaskRounds:

@@ -99,7 +99,9 @@ class TaskFeed(Feed):
         try:
             async with self._client.tasks.output(self._task_id, follow=False) as chunks:
                 async for chunk in chunks:
-                    output[chunk.offset :] = chunk.data
+                    if chunk.restarted:
+                        output.clear()
+                    output += chunk.data
         except (PermissionDeniedError, UnimplementedError):
             self._may_read_output = False
         self.put("output", {"": readable(bytes(output))})

@@ -27,6 +27,8 @@ export interface TaskStatus {
   steps: string[];
   /** A message counts as read once the flow asks for the next one, or returns. */
   unreadMessages: number;
+  /** How often the flow has continued as new. `steps` and `waits` are those of this round. */
+  round: number;
 }
 
 /** A wait's key is `NAME//KIND`. For a mailbox, `NAME` continues after a slash. */
@@ -81,5 +83,6 @@ export async function readStatus(
     waits: task.openChildCount > 0 ? await readWaits(cluster, taskId, options) : [],
     steps: stepsOf(task.checkpoint),
     unreadMessages: task.unreadMessages,
+    round: Number(task.round),
   };
 }

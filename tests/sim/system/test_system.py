@@ -105,6 +105,11 @@ def assert_occurred(counts, *events):
     assert [at for at in events if not re.search(rf"^{at} +[1-9]", counts, re.MULTILINE)] == []
 
 
+def test_chats_continue_as_new_while_peers_crash_and_messages_arrive():
+    counts = simulate(5, faults=["crash"], users=["chats"], seconds=20)
+    assert_occurred(counts, "finished chats", "messages during continue_as_new")
+
+
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
     counts = run("--first", "46", "--seeds", "3" if os.environ.get("GAIA_LONG") else "2")

@@ -1,13 +1,13 @@
 """ContinueAsNew: what a task keeps for its next round, and what begins anew."""
 
 import pytest
+from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.common.task_parts import PARENT_ENDED
+from gaia_grpc.common.task_parts import PARENT_ENDED, ROUND_MS
 from gaia_grpc.state.tasks import dependencies, enqueue, rounds, signals
 from gaia_grpc.state.tasks.memory import task_bytes
 from gaia_grpc.state.tasks.record import task_number_of
-from gaia_grpc.state.tasks.rounds import ROUND_MS
 from tests.state.snapshot_checks import check_frozen, restored, whole
 from tests.state.tasks.flows import bulk
 from tests.state.tasks.queue_model.jobs import INTERVAL_MS
@@ -184,6 +184,12 @@ def test_a_repeated_call_begins_no_second_round(log):
     assert log.end_round(second) == "STALE_CLAIM"
 
 
+def test_the_task_of_an_answer_has_no_rounds_that_could_outlive_its_student(log):
+    own = log.tasks().add_own(command_pb2.TaskSpec(task_type="flow"))
+    assert log.end_round(log.take("flow")) == "INVALID_ARGUMENT"
+    assert log.task(own.task_id).round == 0
+
+
 def test_a_full_queue_refuses_a_larger_payload_and_changes_nothing():
     log = RoundLog(("task.max_mib", "16"))
     flow = log.begin(payload=b"first")
@@ -205,6 +211,17 @@ def test_rounds_begin_a_second_apart_unless_they_read_a_message(log):
         flow = log.take("flow")
     log.post(flow.task_id, "a")
     log.end_round(flow, chat=1)
+    assert log.state(flow.task_id) == "PENDING"
+
+
+def test_a_skip_that_is_taken_back_moves_the_start_of_the_round(log):
+    flow = log.begin()
+    log.off_for(100 * 24 * HOUR_MS)
+    log.end_round(flow)
+    log.do(catch_up={"to_ms": log.now_ms - 100 * 24 * HOUR_MS, "clocks": 2, "agreed": True})
+    log.do(take_back_skips={})
+    log.advance(ROUND_MS)
+    log.end_round(log.take("flow"))
     assert log.state(flow.task_id) == "PENDING"
 
 
@@ -303,7 +320,8 @@ def chat_round(log, flow, number):
     return log.next_round(flow, b"secret state", chat=1)
 
 
-def test_deleting_a_flow_covers_all_its_rounds(log):
+@pytest.mark.parametrize("is_by_id", [False, True])
+def test_deleting_a_flow_covers_all_its_rounds(log, is_by_id):
     log.post((flow := log.begin(fair_key="ana")).task_id, "q0", b"secret question")
     for number in range(3):
         flow = chat_round(log, flow, number)
@@ -311,7 +329,8 @@ def test_deleting_a_flow_covers_all_its_rounds(log):
     body = {"action": "BULK_ACTION_DELETE", "filter": {"task_id": carried.task_id}}
     assert "delete the flow" in log.refuse(bulk_update_tasks=body).message
     bulk(log, "CANCEL", fair_key="ana")
-    assert bulk(log, "DELETE", task_id=flow.task_id)[0] == (1, 13)
+    wanted = {"task_id": flow.task_id} if is_by_id else {"fair_key": "ana"}
+    assert bulk(log, "DELETE", **wanted)[0] == (1, 13)
     assert log.states() == ""
     assert b"secret" not in whole(log.machine)
     log.check_indexes()

@@ -666,6 +666,7 @@ export const cluster = {
   },
   facts: {
     totalCost: "Gesamtkosten",
+    round: "Runde",
     unread: "Ungelesene Nachrichten",
     progress: "Fortschritt", failures: "Fehlversuche", added: "Eingereiht", deadline: "Frist", priority: "Priorität",
     line: "Fair Key", account: "Konto", key: "Idempotency Key", headers: "Header",

@@ -681,6 +681,7 @@ export const cluster = {
   },
   facts: {
     totalCost: "Total cost",
+    round: "Round",
     unread: "Unread messages",
     progress: "Progress", failures: "Failed attempts", added: "Enqueued", deadline: "Deadline", priority: "Priority",
     line: "Fair key", account: "Account", key: "Idempotency key", headers: "Headers",

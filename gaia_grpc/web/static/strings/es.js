@@ -667,6 +667,7 @@ export const cluster = {
   },
   facts: {
     totalCost: "Coste total",
+    round: "Ronda",
     unread: "Mensajes sin leer",
     progress: "Progreso", failures: "Intentos fallidos", added: "Encolada", deadline: "Plazo", priority: "Prioridad",
     line: "Fair key", account: "Cuenta", key: "Idempotency key", headers: "Cabeceras",

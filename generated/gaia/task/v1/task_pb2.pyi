@@ -4349,6 +4349,7 @@ class WriteOutputRequest(_message.Message):
     """CRC-32 of the bytes before offset. With it and no data, a task that has waited confirms its
     earlier output. If that differs, or below feature level 31, the reason is OUTPUT_OFFSET.
     From level 31 on, an offset beyond that output gets its size, as size_bytes in the metadata.
+    After ContinueAsNew, the checksum leaves out the bytes of the earlier rounds.
     """
     def __init__(
         self,

@@ -23,6 +23,7 @@ RARE = (
     *("received signals", "expired waits"),
     *("signals in programs", "sleeps in programs", "retried programs"),
     *("messages in programs", "races in programs"),
+    *("finished chats", "messages during continue_as_new"),
 )
 
 

@@ -88,6 +88,23 @@ def conversations():
     return log
 
 
+def rounds():
+    log = Log(("task.max_output_kib", "1"))
+    session, chat = _worker(log, "w"), log.enqueue("chat")
+    for number in range(3):
+        held = log.held(task := _take(log, session, "chat"))
+        log.do(write_output=held | {"offset": task.kept_output_bytes, "data": bytes(300 + number)})
+        for name in "ab":
+            message = {"mailbox": "inbox", "message_id": f"{name}{number}", "value": b"1"}
+            log.do(send_signal={"task_id": chat} | message)
+        read_counts = [{"mailbox": "inbox", "count": number}]
+        log.do(continue_as_new=held | {"payload": b"next", "read_counts": read_counts})
+        log.advance(2_000)
+    log.complete(_take(log, session, "chat"))
+    log.advance(15 * DAY)
+    return log
+
+
 def flows():
     log = Log()
     session, root = _worker(log, "w"), log.enqueue("root")
@@ -308,6 +325,6 @@ def invitations():
 
 
 RARE_LOGS = (
-    *(attempts, evictions, flows, conversations, limits, calls, schedules),
+    *(attempts, evictions, flows, conversations, rounds, limits, calls, schedules),
     *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),
 )

@@ -1,0 +1,224 @@
+"""`continue_as_new` without a cluster. tests/services/test_typed_rounds.py has the other rules."""
+
+import asyncio
+from contextlib import suppress
+
+import pytest
+
+from gaia_grpc.app import After, App, Mailbox, Signal, patched, sleep, step
+from gaia_grpc.client import Fail, current_job
+from gaia_grpc.client._typed import _local
+from tests.client.test_typed_waits import DAY, child, race
+from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
+
+inbox, stop = Mailbox("inbox", str), Signal("stop", str)
+
+
+def flow_of(body, app=None):
+    """`body` gets the flow and its argument, which counts the rounds."""
+
+    @(app or App()).flow("flow")
+    async def flow(number: int) -> list | str | None:
+        return await body(flow, number)
+
+    return flow
+
+
+async def test_steps_maps_sleeps_and_patches_begin_anew_and_the_output_continues():
+    calls, store = [], {}
+
+    async def body(flow, number):
+        await step("draft", lambda: calls.append((number, current_job().task.round)))
+        current_job().write(f"{number} ")
+        await child.map("parts", [None] * number)
+        await sleep("pause", DAY)
+        assert await patched("new")
+        return flow.continue_as_new(number + 1) if number < 7 else "done"
+
+    assert await flow_of(body).local(5, store) == "done"
+    assert (calls, store["output"]) == ([(5, 0), (6, 1), (7, 2)], "5 6 7 ")
+    assert store["now_ms"] == 3 * 86_400_000
+
+
+async def test_a_second_call_of_local_resumes_the_round():
+    calls, store = [], {}
+
+    async def body(flow, number):
+        await step("draft", calls.append, number)
+        if number == 1 and "failed" not in calls:
+            calls.append("failed")
+            raise ConnectionError
+        return flow.continue_as_new(number + 1) if number < 2 else "done"
+
+    with pytest.raises(ConnectionError):
+        await flow_of(body).local(0, store)
+    assert (await flow_of(body).local(0, store), calls) == ("done", [0, 1, "failed", 2])
+
+
+async def forgets(flow, _):
+    flow.continue_as_new(1)
+
+
+async def forgets_in_a_loop(flow, _):
+    for _ in range(2):
+        with suppress(Fail):
+            flow.continue_as_new(1)
+    return flow.continue_as_new(1)
+
+
+async def wraps_it(flow, _):
+    return [flow.continue_as_new(1)]
+
+
+async def calls_it_in_a_step(flow, _):
+    with suppress(Fail):
+        await step("next", flow.continue_as_new, 1)
+
+
+async def calls_it_in_an_async_step(flow, _):
+    async def function() -> None:
+        flow.continue_as_new(1)
+
+    await step("next", function)
+
+
+async def names_another_task(*_):
+    return child.continue_as_new(None)
+
+
+async def passes_another_type(flow, _):
+    return flow.continue_as_new("one")
+
+
+@pytest.mark.parametrize(
+    ("body", "text"),
+    [
+        *((each, "write `return flow") for each in (forgets, forgets_in_a_loop, wraps_it)),
+        (calls_it_in_a_step, "outside its steps"),
+        (calls_it_in_an_async_step, "outside its steps"),
+        (names_another_task, "of its own flow"),
+        (passes_another_type, "the argument of continue_as_new"),
+    ],
+)
+async def test_a_mistake_fails_the_flow_even_if_it_is_caught(body, text):
+    store = {}
+    with pytest.raises(Fail, match=text):
+        await flow_of(body).local(0, store)
+    assert "round" not in store
+
+
+async def test_only_a_running_flow_can_continue():
+    @App().task("plain")
+    async def plain(_: None) -> None:
+        return plain.continue_as_new(None)
+
+    with pytest.raises(Fail, match="of its own flow"):
+        await plain.local(None)
+    with pytest.raises(Fail, match="of its own flow"):
+        flow_of(forgets).continue_as_new(1)
+
+
+async def test_a_branch_may_give_the_value_and_still_lose_its_race():
+    async def body(flow, number):
+        async def converse():
+            return flow.continue_as_new(number + 1)
+
+        value = await asyncio.create_task(converse())
+        return value if number < 2 else "stopped"
+
+    assert await flow_of(body).local(0) == "stopped"
+
+
+@pytest.mark.parametrize("wait", [lambda: stop.wait(timeout=1), lambda: sleep("a", 1, unless=stop)])
+async def test_a_signal_keeps_its_value_and_the_worker_warns(wait, caplog):
+    async def body(flow, number):
+        await step("note", seen.append, await wait())
+        return flow.continue_as_new(number + 1) if not number else None
+
+    seen = []
+    await flow_of(body).local(0, signals={stop: "now"})
+    assert seen in (["now"] * 2, [False] * 2)
+    [warning] = caplog.messages
+    assert "received the signal 'stop'" in warning
+
+
+async def test_a_timeout_closes_a_signal_only_for_its_round(caplog):
+    async def body(flow, number):
+        with suppress(TimeoutError):
+            return [number, await stop.wait(timeout=10)]
+        return flow.continue_as_new(number + 1)
+
+    assert await flow_of(body).local(0, signals={stop: After(25, "now")}) == [2, "now"]
+    assert caplog.messages == []
+
+
+async def test_a_message_is_used_up_if_any_branch_has_got_it_before_the_call(caplog):
+    async def body(flow, number):
+        if number:
+            return [await inbox.next(timeout=DAY) for _ in range(2)]
+        await asyncio.gather(inbox.next(timeout=DAY), inbox.next(timeout=DAY))
+        try:
+            return flow.continue_as_new(1)
+        finally:
+            await inbox.next(timeout=DAY)
+
+    assert await flow_of(body).local(0, signals={inbox: [*"abcd"]}) == ["c", "d"]
+    assert caplog.messages == []
+
+
+async def test_unfinished_children_are_named_unless_the_flow_has_cancelled_them(caplog):
+    async def body(flow, number):
+        slow = child.map(f"slow-{number}", [None], delay=DAY)
+        if number == 0:
+            branches.append(asyncio.create_task(slow))
+            branches.append(asyncio.create_task(sleep("long", DAY)))
+            await sleep("pause", 1)
+        elif number == 1:
+            await race(map=slow, sleep=sleep("pause", 1))
+        else:
+            await slow
+        return flow.continue_as_new(number + 1) if number < 3 else None
+
+    branches = []
+    await flow_of(body).local(0)
+    [warning] = caplog.messages
+    assert warning.endswith("cancels the unfinished children of its map 'slow-0'")
+
+
+@pytest.mark.parametrize(("messages", "end_ms"), [([], 3_000), ([*"abc"], 0)])
+async def test_rounds_begin_a_second_apart_unless_they_read_a_message(messages, end_ms):
+    async def body(flow, number):
+        if number == 3:
+            return None
+        if messages:
+            await inbox.next(timeout=DAY)
+        return flow.continue_as_new(number + 1)
+
+    await flow_of(body).local(0, store := {}, signals={inbox: messages})
+    assert store["now_ms"] == end_ms
+
+
+async def test_local_ends_an_endless_flow(monkeypatch):
+    async def body(flow, number):
+        seen.append(number)
+        return flow.continue_as_new(number + 1)
+
+    seen = []
+    monkeypatch.setattr(_local, "MAX_ROUNDS", 5)
+    with pytest.raises(Fail, match="has not ended within 5 rounds"):
+        await flow_of(body).local(0)
+    assert seen == [*range(5)]
+
+
+async def test_a_parent_gets_the_result_of_the_last_round():
+    async def body(flow, number):
+        return flow.continue_as_new(number + 1) if number < 3 else f"round {number}"
+
+    app = App()
+    inner = flow_of(body, app)
+
+    @app.flow("outer")
+    async def outer(_: None) -> list:
+        return await inner.map("parts", [0, 5])
+
+    assert await outer.local(None) == ["round 3", "round 5"]
