@@ -7,14 +7,16 @@ import pytest
 from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_SCHEDULED
 
 from gaia_grpc.app import App, Mailbox, patched, step
-from gaia_grpc.client import Retry, Usage, current_job
+from gaia_grpc.client import Release, Retry, Usage, current_job
 from gaia_grpc.client._tasks._output_writer import MIN_SKIPPED_BYTES
 from gaia_grpc.client._typed import _check
 from gaia_grpc.client._typed._children import NO_LONGER_FITS
 from gaia_grpc.client.tasks import TasksApi
+from gaia_grpc.common.task_parts import ROUND_MS
 from gaia_grpc.errors import (
     FailedPreconditionError,
     OutcomeUnknownError,
+    ResourceExhaustedError,
     TaskFailedError,
     UnimplementedError,
 )
@@ -30,6 +32,14 @@ inbox = Mailbox("inbox", str)
 def new_app(rig):
     """A check makes its own connection."""
     rig.app = App(rig.client.connection.addresses, discover_peers=False)
+
+
+async def let_time_pass(rig):
+    """The clock of a fake log stands still, so even a delayed round would never begin."""
+    if hasattr(rig.node, "advance"):
+        rig.node.advance(ROUND_MS)
+    else:
+        await asyncio.sleep(0.005)
 
 
 def deploy_chat(rig, ends_round, *, has_summary=False):
@@ -241,7 +251,7 @@ async def test_a_loop_without_messages_does_not_repeat_its_work_either(rig, work
 
         @rig.app.flow("sync")
         async def sync(_: None) -> None:
-            rig.node.advance(5)  # the clock of this peer stands still
+            await let_time_pass(rig)
             for turn in range(last + 1):
                 if turn == bound:
                     return sync.continue_as_new(None)
@@ -304,7 +314,7 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
     async def sync(number: int) -> str:
         if number:
             return "done"
-        rig.node.advance(1_000)
+        await let_time_pass(rig)
         [outcome] = await part.map("work", ["work"], max_retries=0)
         if outcome is not None:
             await part.map("report", ["report"])
@@ -316,6 +326,52 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
         assert task.state == TASK_STATE_FAILED
         await rig.tasks.requeue(task)
         assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
+
+
+@pytest.mark.parametrize(("work", "end"), [("map", "stop"), ("map", "call"), ("step", "stop")])
+async def test_work_that_only_a_slower_run_has_begun_in_a_branch_does_not_fail_the_flow(
+    rig, monkeypatch, work, end
+):
+    """The first run is released during its step, or its call fails. The second one is faster."""
+
+    async def continue_as_new(tasks, *arguments, real=TasksApi.continue_as_new, **options):
+        if rig.calls["runs"] == 1:
+            raise ResourceExhaustedError("the queue is full")
+        return await real(tasks, *arguments, **options)
+
+    async def work_in_branch():
+        await (step("note", int) if work == "step" else idle.map("parts", [None]))
+
+    async def draft() -> None:
+        if rig.calls["runs"] == 1:
+            async with asyncio.timeout(TIMEOUT_S):
+                while not has_work((await rig.tasks.get(current_job().task_id)).task):  # noqa: ASYNC110
+                    await asyncio.sleep(0.01)
+            if end == "stop":
+                raise Release
+
+    def has_work(task):
+        return task.child_count or b"note" in task.checkpoint
+
+    idle = App().remote("idle", type(None), None)
+
+    @rig.app.flow("sync")
+    async def sync(number: int) -> str:
+        if number:
+            return "done"
+        rig.calls["runs"] += 1
+        await let_time_pass(rig)
+        if rig.calls["runs"] == 1:
+            branches.append(asyncio.create_task(work_in_branch()))
+        await step("draft", draft)
+        return sync.continue_as_new(1)
+
+    branches = []
+    monkeypatch.setattr(TasksApi, "continue_as_new", continue_as_new)
+    monkeypatch.setattr("gaia_grpc.client._worker._reports.RELEASE_PAUSE_S", 0)
+    async with rig.worker():
+        assert await (await sync.enqueue(0)).result(timeout=TIMEOUT_S) == "done"
+    assert rig.calls["runs"] == 2
 
 
 @pytest.mark.parametrize(

@@ -8,10 +8,11 @@ from gaia_grpc.common.task_parts import PARENT_ENDED, ROUND_MS
 from gaia_grpc.state.tasks import dependencies, enqueue, rounds, signals
 from gaia_grpc.state.tasks.memory import task_bytes
 from gaia_grpc.state.tasks.record import task_number_of
-from tests.state.snapshot_checks import check_frozen, restored, whole
+from tests.state.base.test_frozen import check_unchanged_by
+from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import bulk
 from tests.state.tasks.queue_model.jobs import INTERVAL_MS
-from tests.state.tasks.small_queue import fill, is_kept
+from tests.state.tasks.small_queue import fill, is_kept, run
 from tests.state.tasks.test_mailboxes import MailLog
 from tests.state.tasks.test_output import read, write
 from tests.state.tasks.test_signals import HOUR_MS
@@ -126,12 +127,53 @@ def test_signals_and_unread_messages_stay_in_their_order(log):
 
 
 def test_a_snapshot_in_progress_keeps_the_old_round(log):
-    flow = log.begin()
+    log.wait_for(flow := log.begin(), 0)
     for each in "abc":
         log.post(flow.task_id, each)
     write(log, flow, 0, b"answer")
-    log.end_round(flow, chat=2)
-    check_frozen(log.entries, len(log.entries) - 1, lambda: 1)
+    body = log.held(flow, read_counts=[{"mailbox": "chat", "count": 2}])
+    check_unchanged_by(log, "continue_as_new", **body)
+
+
+def test_an_awaited_signal_then_looks_like_an_early_one_and_no_other_child_is_a_signal(log):
+    log.add_wait(flow := log.begin())
+    log.send(flow.task_id)
+    log.spawn(flow, 1, idempotency_key="part//signal")
+    log.complete(log.take("part"), result=b"done")
+    [signal] = log.children(log.next_round(flow).task_id).tasks
+    assert signal.available_time.ToMilliseconds() == signal.create_time.ToMilliseconds() + 1
+
+
+def test_the_worker_gets_another_task_and_books_its_estimate_without_a_usage(log):
+    session_id = log.worker(limit="", cost_micros=5)
+    log.enqueue("flow")
+    [flow] = log.claim(session_id)
+    waiter_id = log.claim_result(session_id, wait_ms=60_000).waiter_id
+    other_id = log.enqueue("other")
+    log.end_round(flow)
+    assert [each.task_id for each in log.waited(waiter_id).tasks] == [other_id]
+    assert log.task(flow.task_id).usage.cost_micros == 5
+
+
+def test_a_larger_payload_evicts_finished_tasks():
+    log = RoundLog(("task.max_mib", "16"))
+    flow = log.begin()
+    for _ in range(15):
+        run(log, log.session_id, bytes(1 << 20))
+    assert not log.end_round(flow, bytes(2 << 20))
+    assert log.tasks().size_bytes() <= 16 << 20
+
+
+def test_a_child_between_its_rounds_lends_its_parent_no_age(log, monkeypatch):
+    monkeypatch.setattr(rounds, "ROUND_MS", HOUR_MS)
+    log.enqueue("outer")
+    log.add_wait(outer := log.take("outer"))
+    log.map(outer, 1, task_type="flow")
+    log.end_round(log.take("flow"))
+    log.advance(3 * INTERVAL_MS)
+    log.send(outer.task_id)
+    urgent = log.enqueue("outer", priority=1)
+    assert log.take("outer").task_id == urgent
 
 
 def test_an_id_is_known_for_the_retention_and_an_unread_message_for_ever():
@@ -282,6 +324,7 @@ def test_earlier_rounds_leave_half_of_the_output_to_the_next(sizes, kept):
         assert (piece.restarted, piece.offset, piece.data) == (False, dropped, expected)
     piece = read(log, flow, claim_token=first.claim_token, offset=sum(sizes) + 500)
     assert (piece.restarted, piece.offset, piece.data) == (False, sum(sizes) + 500, b"c" * 12)
+    assert read(log, flow, claim_token=flow.claim_token + 1, offset=dropped + 1).data == expected
     if dropped:
         piece = read(log, flow, claim_token=first.claim_token, offset=dropped - 1)
         assert (piece.restarted, piece.offset, piece.data) == (True, dropped, expected)
@@ -333,6 +376,19 @@ def test_deleting_a_flow_covers_all_its_rounds(log, is_by_id):
     assert bulk(log, "DELETE", **wanted)[0] == (1, 13)
     assert log.states() == ""
     assert b"secret" not in whole(log.machine)
+    log.check_indexes()
+
+
+def test_a_deletion_in_steps_removes_the_carried_values_one_by_one(log, monkeypatch):
+    monkeypatch.setattr("gaia_grpc.state.tasks.bulk.MAX_CHANGED", 1)
+    flow = log.begin()
+    for each in "ab":
+        log.post(flow.task_id, each)
+    log.end_round(flow)
+    log.do(cancel_task={"task_id": flow.task_id})
+    body = {"action": "BULK_ACTION_DELETE", "filter": {"task_id": flow.task_id}}
+    log.do(bulk_update_tasks=body)
+    assert log.keys(flow) == ["chat/b//message"]
     log.check_indexes()
 
 
