@@ -1,4 +1,7 @@
-"""`continue_as_new` through a worker and the client port, also after a change of the code."""
+"""`continue_as_new` through a worker and the client port, also after a change of the code.
+
+The peer's clock stands still. So a flow that reads no message lets its round's second pass itself.
+"""
 
 import asyncio
 from unittest.mock import AsyncMock
@@ -32,14 +35,6 @@ inbox = Mailbox("inbox", str)
 def new_app(rig):
     """A check makes its own connection."""
     rig.app = App(rig.client.connection.addresses, discover_peers=False)
-
-
-async def let_time_pass(rig):
-    """The clock of a fake log stands still, so even a delayed round would never begin."""
-    if hasattr(rig.node, "advance"):
-        rig.node.advance(ROUND_MS)
-    else:
-        await asyncio.sleep(0.005)
 
 
 def deploy_chat(rig, ends_round, *, has_summary=False):
@@ -251,7 +246,7 @@ async def test_a_loop_without_messages_does_not_repeat_its_work_either(rig, work
 
         @rig.app.flow("sync")
         async def sync(_: None) -> None:
-            await let_time_pass(rig)
+            await rig.node.let_pass(ROUND_MS)
             for turn in range(last + 1):
                 if turn == bound:
                     return sync.continue_as_new(None)
@@ -314,7 +309,7 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
     async def sync(number: int) -> str:
         if number:
             return "done"
-        await let_time_pass(rig)
+        await rig.node.let_pass(ROUND_MS)
         [outcome] = await part.map("work", ["work"], max_retries=0)
         if outcome is not None:
             await part.map("report", ["report"])
@@ -360,7 +355,7 @@ async def test_work_that_only_a_slower_run_has_begun_in_a_branch_does_not_fail_t
         if number:
             return "done"
         rig.calls["runs"] += 1
-        await let_time_pass(rig)
+        await rig.node.let_pass(ROUND_MS)
         if rig.calls["runs"] == 1:
             branches.append(asyncio.create_task(work_in_branch()))
         await step("draft", draft)
