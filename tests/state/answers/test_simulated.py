@@ -39,7 +39,8 @@ class RandomLesson(Quiz):
         self.recorded = {}
 
     def step(self):
-        draw, known = self.draw, [each.answer_id for each in self.answers()]
+        students = {each.answer_id: each.student_id for each in self.answers()}
+        draw, known = self.draw, list(students)
         some = draw.sample(known, min(len(known), draw.randint(1, 3)))
         question_id, student = draw.choice(QUESTIONS), draw.choice(STUDENTS)
         verdict, choice = draw.choice([CORRECT, WRONG, WRONG, WRONG]), draw.randrange(100)
@@ -63,7 +64,7 @@ class RandomLesson(Quiz):
             self.mark(verdict, *some, hint=draw.choice(["", "look"]))
             for each in some:  # they may expire in this entry, after the mark has counted
                 final = verdict or self.automatic.get(each, 0)
-                self.recorded[each] = (self.recorded[each][0], final)
+                self.recorded[each] = (students[each], final)
             self.by_teacher |= dict.fromkeys(some, verdict)
         elif choice < 87:
             self.put(question_id, teacher_marks_all=draw.random() < 0.2)
