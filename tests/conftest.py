@@ -45,6 +45,7 @@ The main folders, with what is real and what is simulated in each:
   parsers and HTTP endpoints. The backtracking steps of each regular expression. A comparison of the
   table of limits with the code.
 - contract/: Rules for `.proto` files, layers, code and this manual.
+- long/: `make long`. It runs the tests of all other folders, in parts.
 - support/: Fixtures and fakes, such as the log and the network in memory.
 """
 

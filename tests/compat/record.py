@@ -39,7 +39,8 @@ release. Their leaders report no slow peer as lost.
 To record a release:
 
 1. Set its version in pyproject.toml, gaia_grpc/__init__.py, js/package*.json and
-   js/node/package*.json. `make coverage` must pass, since CI does not check coverage.
+   js/node/package*.json. `make coverage` must pass, since CI does not check coverage. Run
+   `make long` too: in the end, `make long TABLE=1` must show that every part has passed.
 2. Add its new features to the files of this folder:
 
     kinds of commands                           workload*.py; a test lists the missing ones
