@@ -23,7 +23,8 @@ from gaia_grpc.cli.options import (
 )
 from gaia_grpc.cli.output import counted, print_peers, print_plain_json
 from gaia_grpc.cli.secure.credentials import use_none
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.cli.web import MISSING_EXTRA, has_extra
+from gaia_grpc.errors import ConfigError, StartupError
 
 if TYPE_CHECKING:
     from gaia_grpc.testing.cluster import Cluster
@@ -76,6 +77,8 @@ def demo(
             )
     if cells and secure:
         raise ConfigError("--cells and --secure exclude each other")
+    if web and not has_extra():
+        raise StartupError(MISSING_EXTRA)
     use_transport(context, transport)
     if cluster:
         require_cluster(cluster, quiet=json_output)
