@@ -456,7 +456,10 @@ def test_a_requeued_group_names_the_command_for_its_dependents(gaia: Gaia) -> No
     _, out, err = gaia("tasks", "requeue", "--failed", "--type", "cli.left")
     assert out == "requeued 1 of 1 task\n"
     title, command = err.splitlines()
-    assert title == "flows or dependents of these tasks that are still failed: 1; to requeue:"
+    assert title == (
+        "flows or dependents of these tasks that are still failed, among about 1,000 of the newest "
+        "dead letters: 1; to requeue:"
+    )
     assert command.endswith("  # 1 of the type cli.report")
     followed = gaia(*command.partition("#")[0].split()[1:])
     assert followed == (0, "requeued 1 of 1 task and 1 dependent\n", "")
