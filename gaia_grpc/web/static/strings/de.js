@@ -433,7 +433,7 @@ export const cluster = {
   snapshotDoesNotFit: (name) => ({
     bad: `Für den Snapshot von ${name} fehlt der Platz`,
     rest: ", der Betrieb geht weiter",
-    text: "Der Peer speichert weiter, aber sein Log wächst, und Backups von ihm schlagen fehl. Schaffen Sie Platz auf seinem Rechner.",
+    text: "Der Peer speichert weiter, aber sein Log wächst, und Backups nutzen einen anderen Peer. Schaffen Sie Platz auf seinem Rechner.",
   }),
   fullDisk: (name, free) => ({
     bad: `Die Platte von ${name} ist fast voll`,

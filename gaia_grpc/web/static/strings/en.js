@@ -447,7 +447,7 @@ export const cluster = {
   snapshotDoesNotFit: (name) => ({
     bad: `The snapshot of ${name} does not fit`,
     rest: ", work goes on",
-    text: "The peer goes on saving, but its log grows, and backups from it fail. Make room on its machine.",
+    text: "The peer goes on saving, but its log grows, and backups use another peer. Make room on its machine.",
   }),
   fullDisk: (name, free) => ({
     bad: `The disk of ${name} is nearly full`,

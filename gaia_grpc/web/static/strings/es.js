@@ -434,7 +434,7 @@ export const cluster = {
   snapshotDoesNotFit: (name) => ({
     bad: `La instantánea de ${name} no cabe`,
     rest: ", el trabajo continúa",
-    text: "El nodo sigue guardando, pero su registro crece y sus copias de seguridad fallan. Libera espacio en su máquina.",
+    text: "El nodo sigue guardando, pero su registro crece y las copias de seguridad usan otro nodo. Libera espacio en su máquina.",
   }),
   fullDisk: (name, free) => ({
     bad: `El disco de ${name} está casi lleno`,
