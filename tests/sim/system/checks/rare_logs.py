@@ -105,6 +105,20 @@ def rounds():
     return log
 
 
+def woken_behind_a_backlog():
+    log = Log()
+    session, flow = _worker(log, "w"), log.enqueue("flow")
+    held = log.held(_take(log, session, "flow"))
+    log.do(add_wait=held | {"signal": "go", "duration_ms": DAY})
+    log.do(release_task=held | {"wait_for_children": True})
+    for _ in range(2):
+        log.enqueue("flow")
+    log.do(send_signal={"task_id": flow, "signal": "go", "value": b"1"})
+    for _ in range(3):
+        log.complete(_take(log, session, "flow"))
+    return log
+
+
 def flows():
     log = Log()
     session, root = _worker(log, "w"), log.enqueue("root")
@@ -326,5 +340,6 @@ def invitations():
 
 RARE_LOGS = (
     *(attempts, evictions, flows, conversations, rounds, limits, calls, schedules),
+    woken_behind_a_backlog,
     *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),
 )
