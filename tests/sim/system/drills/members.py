@@ -105,7 +105,8 @@ async def removal_beside_a_fault(user):
         refusing(world, leader, failed, PEER_PORT) if kind == "cut" else faulty_disks(failed, kind)
     ):
         removing = remove(node_id=healthy.name)
-        await asyncio.sleep(StorageConfig().disk_stall_ms / 1000 + 0.3)
+        # The leader allows a heartbeat and its own syncs more, and counts in whole heartbeats.
+        await asyncio.sleep(StorageConfig().disk_stall_ms / 1000 + 0.4)
         not_storing = [each.node_id for each in leader.status().members if each.stores_nothing]
         error = await refused(errors.FailedPreconditionError, removing)
         assert all(each.name in error.message for each in failed), error.message
