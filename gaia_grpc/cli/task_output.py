@@ -44,7 +44,7 @@ def show_output(
                     if raw:
                         raise GaiaError("a new attempt has replaced this output: run this again")
                     print(end=line_end, flush=True)
-                    print_note("a new attempt has begun, and its output follows")
+                    print_note("a new attempt or round has begun, and its output follows")
                 if json_output:
                     print(_json(chunk))
                 elif raw:

@@ -2,8 +2,10 @@
 
 import asyncio
 from contextlib import suppress
+from typing import Annotated
 
 import pytest
+from pydantic import Field
 
 from gaia_grpc.app import After, App, Mailbox, Signal, patched, sleep, step
 from gaia_grpc.client import Fail, current_job
@@ -104,6 +106,31 @@ async def test_a_mistake_fails_the_flow_even_if_it_is_caught(body, text):
     store = {}
     with pytest.raises(Fail, match=text):
         await flow_of(body).local(0, store)
+    assert "round" not in store
+
+
+@pytest.mark.parametrize("returns_it", [False, True])
+async def test_a_flow_that_drops_the_value_of_a_branch_is_warned(caplog, returns_it):
+    async def talk(flow):
+        return flow.continue_as_new(1)
+
+    async def body(flow, number):
+        if number:
+            return "next round"
+        value = await asyncio.create_task(talk(flow))
+        return value if returns_it else None
+
+    assert await flow_of(body).local(0) == ("next round" if returns_it else None)
+    assert ("a branch has called continue_as_new" in caplog.text) != returns_it
+
+
+async def test_an_argument_that_the_next_round_could_not_decode_fails_this_one():
+    @App().flow("chat")
+    async def chat(history: Annotated[list[str], Field(max_length=1)]) -> None:
+        return chat.continue_as_new([*history, "more"])
+
+    with pytest.raises(Fail, match="the argument of continue_as_new"):
+        await chat.local(["one"], store := {})
     assert "round" not in store
 
 

@@ -26,7 +26,10 @@ class OutputChunk:
     text: str
     """The same as UTF-8 text. A character that is split belongs to the chunk with its last byte."""
     restarted: bool
-    """A new attempt has begun: discard all earlier chunks. This one may be empty."""
+    """A new attempt has begun, or a flow has dropped unread rounds: discard all earlier chunks.
+
+    This one may be empty.
+    """
     offset: int
     """Position of `data` in the output of its attempt."""
     claim_token: int

@@ -19,6 +19,10 @@ SIGNAL_STAYS = (
     "value at once. For a value in each round, use a Mailbox"
 )
 MAP_IS_OPEN = "flow %s continues as new, which cancels the unfinished children of its map %r"
+BRANCH_CONTINUED = (
+    "flow %s ends although a branch has called continue_as_new. Unless that branch has lost a "
+    "race, return the result of its task"
+)
 
 
 class RoundEnd:
@@ -27,6 +31,7 @@ class RoundEnd:
     def __init__(self) -> None:
         self.received_signal: str | None = None
         self._must_continue = False
+        self._is_prepared = False
         self._open_map: str | None = None
 
     def prepare(self, payload: bytes, counts: Mapping[str, int], *, in_main: bool) -> _NextRound:
@@ -37,6 +42,7 @@ class RoundEnd:
         if in_main and self._must_continue:
             raise Fail(RETURN_IT)
         self._must_continue |= in_main
+        self._is_prepared = True
         return _NextRound(payload, counts)
 
     def note_result(self, result: object, calls: Iterable[Call]) -> None:
@@ -46,6 +52,11 @@ class RoundEnd:
         maps = (each for each in calls if each.is_wait and not each.is_timed)
         names = (each.name for each in maps if each.entry is None and not each.task.cancelling())
         self._open_map = next(names, None)
+
+    def warn_if_ignored(self, task_id: str) -> None:
+        """Call this if the flow ends with a result."""
+        if self._is_prepared:
+            LOG.warning(BRANCH_CONTINUED, task_id)
 
     def warn(self, task_id: str) -> None:
         if self.received_signal is not None:

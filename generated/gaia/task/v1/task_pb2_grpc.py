@@ -349,7 +349,7 @@ class TaskServiceServicer(object):
 
         What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
         their keys and limits. Unfinished children are cancelled. The id of a read message stays known
-        until task.retention after it was sent.
+        until task.retention after it was sent, unless the queue is full.
 
         Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
         rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the

@@ -93,7 +93,7 @@ class TaskServiceStub:
 
     What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
     their keys and limits. Unfinished children are cancelled. The id of a read message stays known
-    until task.retention after it was sent.
+    until task.retention after it was sent, unless the queue is full.
 
     Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
     rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the
@@ -289,7 +289,7 @@ class TaskServiceAsyncStub(TaskServiceStub):
 
     What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
     their keys and limits. Unfinished children are cancelled. The id of a read message stays known
-    until task.retention after it was sent.
+    until task.retention after it was sent, unless the queue is full.
 
     Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
     rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the
@@ -507,7 +507,7 @@ class TaskServiceServicer:
 
         What begins anew: the checkpoint, the retries, the last error, and the children and waits, with
         their keys and limits. Unfinished children are cancelled. The id of a read message stays known
-        until task.retention after it was sent.
+        until task.retention after it was sent, unless the queue is full.
 
         Unless it has read a message, a round lasts at least a second; the task is SCHEDULED for the
         rest of it. A retry of the call is safe: it never begins a second round. It succeeds while the
