@@ -119,7 +119,7 @@ MUTANTS = (
         "B24",
         "a snapshot is repeated at once on a full disk",
         SNAPSHOTS,
-        "        self._pause_ticks = self._pause_factor * _FULL_PAUSE_MS // self._tick_ms\n",
+        "        self._pause_ticks = _FULL_PAUSE_MS // self._tick_ms\n",
         "        self._pause_ticks = 0\n",
         (FULL_DISK + "test_b24_snapshot_on_a_full_disk_is_given_up_and_made_later",),
     ),

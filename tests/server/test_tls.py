@@ -103,7 +103,9 @@ async def test_33_clients_see_the_schools_own_certificate_until_its_files_do_not
             assert await connects(address, school.ca.certificate, name)
             assert await connects(address, authority.ca, CLUSTER)
             assert not await connects(address, authority.ca, name)
-            school.key.write_bytes(make_key())
+            # The peer reads in a thread, and must not see the file while it is empty.
+            (other := tmp_path / "other.key").write_bytes(make_key())
+            other.replace(school.key)
             await eventually(lambda: any(x["event"] == "certificates_refused" for x in logs))
             assert await connects(address, school.ca.certificate, name)  # with the old pair
             renewed = School(tmp_path, monkeypatch)
