@@ -26,7 +26,7 @@ BRANCH_CONTINUED = (
 
 
 class RoundEnd:
-    """What one run of a flow must know if it ends the round."""
+    """Tracks one run's calls of `continue_as_new`, and reports mistakes when it returns."""
 
     def __init__(self) -> None:
         self.received_signal: str | None = None

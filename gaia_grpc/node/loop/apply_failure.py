@@ -11,7 +11,7 @@ from gaia_grpc.state.base.failure import ApplyError
 
 MAX_EXCEPTIONS = 5
 MAX_FRAMES = 30
-"""Of each exception, the innermost ones."""
+"""Limits the frames that are logged for each exception. The innermost ones are kept."""
 
 log = structlog.get_logger("gaia.node")
 

@@ -1,4 +1,4 @@
-"""Where a flow enters the queue when it resumes. This is a part of the store.
+"""Chooses a flow's place in the queue when it resumes. This is a part of the store.
 
 From level 32, a woken flow has no age of its own. It borrows the age of a task that is queued or
 running, so it can't outrank an urgent task that those would not outrank too:
