@@ -17,7 +17,7 @@ from weakref import WeakKeyDictionary, WeakSet
 
 from gaia_grpc.app import App
 from gaia_grpc.client import Client, Worker, task_filter
-from gaia_grpc.client._typed._caller import Caller
+from gaia_grpc.client._typed.api._caller import Caller
 from gaia_grpc.client.client import _Destination
 from gaia_grpc.client.process._loop_thread import LoopThread, close_and_stop
 from gaia_grpc.testing._earlier_tasks import REASON, EarlierTasks, clusters_at, has_majority

@@ -16,8 +16,8 @@ from openai.types.chat import ChatCompletion, ParsedChatCompletion
 from pydantic import BaseModel
 
 from gaia_grpc.app import App, step
-from gaia_grpc.client._typed._step_errors import load_error, store_error
-from gaia_grpc.client._typed._step_values import StepCodec
+from gaia_grpc.client._typed.values._step_errors import load_error, store_error
+from gaia_grpc.client._typed.values._step_values import StepCodec
 
 # The SDKs cause these warnings themselves, in `parse` and `to_dict`.
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:Pydantic serializer warnings")]

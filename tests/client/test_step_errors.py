@@ -15,7 +15,7 @@ import pytest
 from pydantic_core import PydanticCustomError
 
 from gaia_grpc.client import Fail, Retry
-from gaia_grpc.client._typed._step_errors import load_error, store_error
+from gaia_grpc.client._typed.values._step_errors import load_error, store_error
 from gaia_grpc.errors import FieldViolation, InvalidArgumentError, TaskFailedError
 
 

@@ -16,7 +16,7 @@ from gaia.task.v1.task_pb2 import NewTask
 import gaia_grpc.app
 from gaia_grpc.app import App, step
 from gaia_grpc.client import Fail, current_job
-from gaia_grpc.client._typed._codec import TypedCodec
+from gaia_grpc.client._typed.values._codec import TypedCodec
 from gaia_grpc.errors import (
     ConfigError,
     FailedPreconditionError,

@@ -4,7 +4,7 @@ import pytest
 
 from gaia_grpc.app import App
 from gaia_grpc.client import Fail
-from gaia_grpc.client._typed._codec import TypedCodec
+from gaia_grpc.client._typed.values._codec import TypedCodec
 
 
 class Words:
@@ -31,7 +31,7 @@ class Words:
         async def evicted(*_):
             return b""
 
-        monkeypatch.setattr("gaia_grpc.client._typed._children.Children._payload", evicted)
+        monkeypatch.setattr("gaia_grpc.client._typed.waits._children.Children._payload", evicted)
 
 
 @pytest.mark.parametrize("is_evicted", [False, True])

@@ -10,7 +10,7 @@ from gaia.task.v1.task_pb2 import (
     Task,
 )
 
-from gaia_grpc.client._typed._children import Children, Wait
+from gaia_grpc.client._typed.waits._children import Children, Wait
 from gaia_grpc.common.task_parts import PARENT_ENDED, WAIT_TYPE, message_key
 
 A, B = "map/0/f", "map/1/f"

@@ -8,7 +8,7 @@ import anyio
 import pytest
 
 from gaia_grpc.app import After, Mailbox, sleep, step
-from gaia_grpc.client._typed import _limits, _mailboxes
+from gaia_grpc.client._typed.waits import _limits, _mailboxes
 from tests.client import timer_shapes
 from tests.client.test_typed_mailboxes import inbox
 from tests.client.test_typed_waits import DAY, attempt, child, race, verdict

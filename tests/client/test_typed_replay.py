@@ -9,7 +9,7 @@ import pytest
 
 from gaia_grpc.app import App, step
 from gaia_grpc.client import Fail, Pause, Retry, current_job
-from gaia_grpc.client._typed._order import MARGIN_S, UNEXPECTED_CALL_WAIT_S
+from gaia_grpc.client._typed.replay._order import MARGIN_S, UNEXPECTED_CALL_WAIT_S
 from gaia_grpc.common.task_parts import read_steps
 from tests.support.virtual_time import in_virtual_time
 

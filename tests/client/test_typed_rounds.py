@@ -9,7 +9,7 @@ from pydantic import Field
 
 from gaia_grpc.app import After, App, Mailbox, Signal, patched, sleep, step
 from gaia_grpc.client import Fail, current_job
-from gaia_grpc.client._typed import _local
+from gaia_grpc.client._typed.stand_ins import _local
 from tests.client.test_typed_waits import DAY, child, race
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 

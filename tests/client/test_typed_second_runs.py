@@ -9,8 +9,9 @@ import pytest
 from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.app import After, Mailbox, patched, sleep, step
-from gaia_grpc.client._typed import _local, _mailboxes
-from gaia_grpc.client._typed._function import TaskFunction
+from gaia_grpc.client._typed.replay._function import TaskFunction
+from gaia_grpc.client._typed.stand_ins import _local
+from gaia_grpc.client._typed.waits import _mailboxes
 from gaia_grpc.client.jobs import Release, Retry, _Suspend
 from tests.client.test_typed_waits import DAY, attempt, child, race, verdict
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture

@@ -24,8 +24,8 @@ from hypothesis import strategies as st
 from pydantic import BaseModel, Field, SecretStr, create_model
 from typing_extensions import TypedDict
 
-from gaia_grpc.client._typed import _codec
-from gaia_grpc.client._typed._step_values import StepCodec
+from gaia_grpc.client._typed.values import _codec
+from gaia_grpc.client._typed.values._step_values import StepCodec
 from gaia_grpc.errors import InvalidArgumentError
 
 T = TypeVar("T")

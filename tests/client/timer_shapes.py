@@ -9,7 +9,7 @@ import runpy
 import sys
 from pathlib import Path
 
-SOURCE = Path(__file__).parents[2] / "gaia_grpc/client/_typed/_timers.py"
+SOURCE = Path(__file__).parents[2] / "gaia_grpc/client/_typed/waits/_timers.py"
 LIMIT_S = 600
 
 

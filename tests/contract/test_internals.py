@@ -9,7 +9,7 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._failover._lifetime import Lifetime
-from gaia_grpc.client._typed._step_errors import _response_text
+from gaia_grpc.client._typed.values._step_errors import _response_text
 from gaia_grpc.client.calls._responses import offer_id
 from gaia_grpc.common.background import background_task
 from gaia_grpc.common.cycles import free_transport

@@ -7,7 +7,7 @@ import pytest
 
 from gaia_grpc.app import App, Signal, sleep, step
 from gaia_grpc.client import JSON, Client, current_job
-from gaia_grpc.client._typed._open_waits import WATCH_DELAY_S
+from gaia_grpc.client._typed.replay._open_waits import WATCH_DELAY_S
 from tests.client import timer_shapes
 from tests.client.test_typed_waits import attempt, chain, race
 from tests.services.test_typed_tasks import Rig

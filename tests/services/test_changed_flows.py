@@ -9,9 +9,10 @@ from gaia.task.v1.task_pb2 import TASK_STATE_BLOCKED, Task
 
 from gaia_grpc.app import App, Mailbox, Signal, patched, step
 from gaia_grpc.client import JSON, Client, Fail, Pause, Release, Retry, Worker, current_job
-from gaia_grpc.client._typed import _check, _order
-from gaia_grpc.client._typed._fit import _follows_failure, _last_failure_ms
-from gaia_grpc.client._typed._run import current_run
+from gaia_grpc.client._typed.api import _check
+from gaia_grpc.client._typed.replay import _order
+from gaia_grpc.client._typed.replay._fit import _follows_failure, _last_failure_ms
+from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client.jobs import held_claim_of
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import ConfigError, InvalidArgumentError

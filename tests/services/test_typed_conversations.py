@@ -13,7 +13,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import Client, Release, Retry, current_job
-from gaia_grpc.client._typed._caller import Caller
+from gaia_grpc.client._typed.api._caller import Caller
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import (
     FailedPreconditionError,
@@ -126,7 +126,7 @@ async def test_a_map_without_room_tries_again_beside_an_open_wait(rig, monkeypat
     async def refuse(*_):
         raise ResourceExhaustedError("the queue is full")
 
-    monkeypatch.setattr("gaia_grpc.client._typed._children.Children.start", refuse)
+    monkeypatch.setattr("gaia_grpc.client._typed.waits._children.Children.start", refuse)
     async with rig.worker():
         handle = await flow.enqueue(None)
         while (state := (await handle.status()).state) in ("PENDING", "CLAIMED"):

@@ -12,8 +12,8 @@ from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_SCHEDULED
 from gaia_grpc.app import App, Mailbox, patched, step
 from gaia_grpc.client import Release, Retry, Usage, current_job
 from gaia_grpc.client._tasks._output_writer import MIN_SKIPPED_BYTES
-from gaia_grpc.client._typed import _check
-from gaia_grpc.client._typed._children import NO_LONGER_FITS
+from gaia_grpc.client._typed.api import _check
+from gaia_grpc.client._typed.waits._children import NO_LONGER_FITS
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.common.task_parts import ROUND_MS
 from gaia_grpc.errors import (

@@ -91,7 +91,7 @@ async def test_only_the_result_of_a_new_task_begins_with_a_watch(rig, monkeypatc
     seen, watch = [], rig.tasks.watch
     async with rig.worker():
         await rig.wait((handle := await double.enqueue(2)).task_id)
-    monkeypatch.setattr("gaia_grpc.client._typed._task.JUST_ENQUEUED_S", fresh_s)
+    monkeypatch.setattr("gaia_grpc.client._typed.api._task.JUST_ENQUEUED_S", fresh_s)
     monkeypatch.setattr(rig.client.connection, "call", call)
     monkeypatch.setattr(rig.tasks, "watch", lambda **only: seen.append("watch") or watch(**only))
     assert await handle.result(timeout=TIMEOUT_S) == 4

@@ -7,7 +7,7 @@ from gaia.task.v1.task_pb2 import TASK_EVENT_KIND_CANCELLED
 
 from gaia_grpc.app import Signal, sleep, step
 from gaia_grpc.client import Fail, current_job
-from gaia_grpc.client._typed import _limits
+from gaia_grpc.client._typed.waits import _limits
 from gaia_grpc.errors import TaskFailedError
 from tests.client.test_typed_waits import race
 from tests.services.test_typed_conversations import inbox

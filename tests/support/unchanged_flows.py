@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.client._typed._children import NO_LONGER_FITS
+from gaia_grpc.client._typed.waits._children import NO_LONGER_FITS
 
 
 @pytest.fixture(autouse=True)

@@ -12,7 +12,7 @@ from typing import Any, TypeVar
 
 import pytest
 
-from gaia_grpc.client._typed import _step
+from gaia_grpc.client._typed.api import _step
 from gaia_grpc.node.stream import log as stream_log
 
 _T = TypeVar("_T")

@@ -1,0 +1,10 @@
+"""The public API, which `gaia_grpc.app` exports.
+
+_app.py            `App`: the tasks and schedules of a program
+_caller.py         the connection of its callers
+_task.py           `Task`, which enqueues and runs one function, and `TaskHandle`
+_step.py           `step` and `patched`
+_signals.py        `sleep`, `Signal` and `Mailbox`
+_local_signals.py  the signals and messages that a unit test gives to `Task.local`
+_check.py          replays the unfinished flows with new code
+"""

@@ -1,0 +1,226 @@
+"""Replays the cluster's unfinished flows with new code, before that code is deployed."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from operator import attrgetter
+
+from gaia.access.v1 import access_pb2
+from gaia.task.v1.task_pb2 import TASK_STATE_BLOCKED, GetTaskRequest, Task
+
+from gaia_grpc.client._handlers._hooks import Hook
+from gaia_grpc.client._handlers._lifespan import Lifespan
+from gaia_grpc.client._typed.api._caller import NO_CLUSTER
+from gaia_grpc.client._typed.stand_ins._dry_run import DryClaim
+from gaia_grpc.client._typed.stand_ins._local import run_once
+from gaia_grpc.client.attempts import TaskHandler, error_text, error_type_of
+from gaia_grpc.client.client import Client
+from gaia_grpc.client.jobs import Release, _Suspend
+from gaia_grpc.client.task_results import FINISHED
+from gaia_grpc.common.failure_causes import cause_of
+from gaia_grpc.errors import (
+    ConfigError,
+    FailedPreconditionError,
+    NotFoundError,
+    PermissionDeniedError,
+)
+
+CONCURRENT_FLOWS = 32
+"""A replay may wait in real time, as for a stored timeout."""
+REPLAY_TIMEOUT_S = 120.0
+MAX_READS = 5
+MAX_EXAMPLES = 3
+MAX_CAUSES = 100
+"""Bounds the memory if each flow has names of its own. Further causes form one group."""
+CHANGE_ERRORS = ("StepChanged", "UndecodableError")
+MAY_NOT_READ = "a check must read the flows' payloads and steps: use a worker's credentials"
+
+
+@dataclass(slots=True)
+class FlowGroup:
+    """The flows of one type that have the same cause."""
+
+    task_type: str
+    cause: str
+    """The text of the first flow. The others may have other numbers or ids in it."""
+    count: int = 0
+    task_ids: list[str] = field(default_factory=list)
+    """Up to three examples."""
+
+
+@dataclass(slots=True)
+class FlowCheck:
+    """The result of `App.check`. The largest group of each list comes first."""
+
+    count: int = 0
+    """The number of unfinished flows that were read."""
+    unfit: list[FlowGroup] = field(default_factory=list)
+    """The flows that no longer fit the code."""
+    unchecked: list[FlowGroup] = field(default_factory=list)
+    """The flows that could not be replayed, or whose error or other path may be right."""
+    false_patches: dict[str, int] = field(default_factory=dict)
+    """The number of flows that need the old branch of each patch. Remove no patch that is here."""
+
+
+async def check_flows(
+    client: Client,
+    handlers: Mapping[str, TaskHandler],
+    lifespan_hooks: Sequence[Hook],
+    task_type: str,
+    limit: int | None,
+    on_progress: Callable[[int], object] | None,
+) -> FlowCheck:
+    """See `App.check`."""
+    flows = {name: each for name, each in handlers.items() if each.is_free}
+    if task_type and task_type not in flows:
+        raise ConfigError(f"there is no flow {task_type}; the flows are: {', '.join(flows)}")
+    if not flows:
+        raise ConfigError("there is no flow to check; a flow is declared with @app.flow")
+    await _require_right_to_read(client)
+    check, slots = _Check(client, flows, on_progress), asyncio.Semaphore(CONCURRENT_FLOWS)
+    lifespan = Lifespan(lifespan_hooks, on_interrupted=lambda: False)
+    try:
+        context = await lifespan.begin()
+        async with asyncio.TaskGroup() as group:
+            async for task_id in _unfinished(client, [task_type] if task_type else [*flows], limit):
+                await slots.acquire()
+                replay = group.create_task(check.add(task_id), context=context.copy())
+                replay.add_done_callback(lambda _: slots.release())
+    except ExceptionGroup as errors:
+        raise errors.exceptions[0] from None
+    finally:
+        await lifespan.end()
+    for groups in (check.result.unfit, check.result.unchecked):
+        groups.sort(key=attrgetter("count"), reverse=True)
+    check.result.false_patches = dict(sorted(check.result.false_patches.items()))
+    return check.result
+
+
+async def _require_right_to_read(client: Client) -> None:
+    """A reader gets tasks without their contents, which would look like flows that have not run."""
+    with suppress(FailedPreconditionError):  # the cluster is not secure
+        request = access_pb2.GetPrincipalRequest()
+        principal = (await client.call(lambda peer: peer.access.GetPrincipal, request)).principal
+        if principal.role not in (access_pb2.ROLE_WORKER, access_pb2.ROLE_OPERATOR):
+            raise PermissionDeniedError(MAY_NOT_READ)
+
+
+async def _unfinished(client: Client, types: list[str], limit: int | None) -> AsyncIterator[str]:
+    """A list for each state would miss the flows that change their state meanwhile."""
+    count = 0
+    for task_type in types:
+        async for task in client.tasks.list(task_type=task_type):
+            if task.state not in FINISHED:
+                if count == limit:
+                    return
+                count += 1
+                yield task.task_id
+
+
+class _Check:
+    def __init__(
+        self,
+        client: Client,
+        flows: Mapping[str, TaskHandler],
+        on_progress: Callable[[int], object] | None,
+    ) -> None:
+        self._tasks, self._flows, self._on_progress = client.tasks, flows, on_progress
+        self._call = client.call
+        self._groups: dict[tuple[bool, str, str], FlowGroup] = {}
+        self.result = FlowCheck()
+
+    async def add(self, task_id: str) -> None:
+        """Replays one flow, unless it has ended meanwhile."""
+        for _ in range(MAX_READS):
+            try:
+                flow = (await self._tasks.get(task_id)).task
+                listed = self._tasks.list(parent=task_id, with_results=True)
+                children = [each async for each in listed]
+                is_same_round = not children or await self._round_of(task_id) == flow.round
+            except NotFoundError:
+                return
+            if flow.state in FINISHED:
+                return
+            if is_same_round and len(children) == flow.child_count:  # or they are newer than it
+                await self._replay(DryClaim(flow, children, self._read_payload))
+                break
+        else:
+            self._note(flow, "its children change while they are read", is_unfit=False)
+        self.result.count += 1
+        if self._on_progress is not None:
+            self._on_progress(self.result.count)
+
+    async def _round_of(self, task_id: str) -> int:
+        request = GetTaskRequest(task_id=task_id, without_payload=True)
+        flow: Task = (await self._call(lambda peer: peer.tasks.GetTask, request)).task
+        return flow.round
+
+    async def _read_payload(self, task_id: str) -> bytes:
+        return (await self._tasks.get(task_id)).task.payload
+
+    async def _replay(self, claim: DryClaim) -> None:
+        flow, children = claim.task, claim.children
+        run = asyncio.create_task(_error_of_run(self._flows[flow.task_type], claim))
+        try:
+            await asyncio.wait([run], timeout=REPLAY_TIMEOUT_S)
+        finally:
+            is_done = run.done()
+            claim.abandon("the check has ended")
+            run.cancel()
+        for name in children.false_patches:
+            self.result.false_patches[name] = self.result.false_patches.get(name, 0) + 1
+        if not is_done:
+            self._note(flow, f"its replay takes over {REPLAY_TIMEOUT_S:g} s", is_unfit=False)
+        elif (error := run.result()) is None:
+            if children.skipped:
+                cause = f"it skips {children.skipped[0]}, or makes a new call before it"
+                self._note(flow, cause, is_unfit=children.is_certain)
+            elif children.doubt:
+                self._note(flow, children.doubt, is_unfit=False)
+        elif NO_CLUSTER in error_text(error):
+            self._note(flow, "it calls the cluster outside a step", is_unfit=False)
+        else:
+            # After a failure, an error may be the flow's proper outcome. But a flow that waits has
+            # got this far without one.
+            has_waited = flow.state == TASK_STATE_BLOCKED and children.has_failed
+            is_early = (children.is_certain or has_waited) and not isinstance(error, Release)
+            is_unfit = is_early or error_type_of(error) in CHANGE_ERRORS
+            self._note(flow, _error_line(error), is_unfit=is_unfit)
+
+    def _note(self, flow: Task, cause: str, *, is_unfit: bool) -> None:
+        key = is_unfit, flow.task_type, _without_ids(cause)
+        if key not in self._groups and len(self._groups) >= MAX_CAUSES:
+            cause = "other causes"
+            key = is_unfit, flow.task_type, cause
+        if (group := self._groups.get(key)) is None:
+            group = self._groups[key] = FlowGroup(flow.task_type, cause)
+            (self.result.unfit if is_unfit else self.result.unchecked).append(group)
+        group.count += 1
+        if len(group.task_ids) < MAX_EXAMPLES:
+            group.task_ids.append(flow.task_id)
+
+
+async def _error_of_run(handler: TaskHandler, claim: DryClaim) -> BaseException | None:
+    """As in a worker, the async hooks are around the plain ones."""
+    hooks = sorted(handler.hooks, key=lambda hook: not hook.is_async)
+    try:
+        await run_once(handler.function, claim, hooks)
+    except _Suspend:
+        pass
+    except (Exception, SystemExit, asyncio.CancelledError) as error:
+        return error
+    return None
+
+
+def _error_line(error: BaseException) -> str:
+    failed = Task(last_error=error_text(error), last_error_type=error_type_of(error))
+    return cause_of(failed).example
+
+
+def _without_ids(cause: str) -> str:
+    """Unlike other ids, a name such as `answer-3` keeps its word."""
+    return cause_of(Task(last_error=re.sub(r"\b\d+\b", "N", cause))).text

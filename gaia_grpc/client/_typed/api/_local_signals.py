@@ -1,0 +1,44 @@
+"""The signals and messages that a unit test gives to `Task.local`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from gaia_grpc.client._typed.api._signals import Mailbox, Signal, encode_signal
+from gaia_grpc.client.calls._arguments import Seconds, check_argument, to_seconds
+from gaia_grpc.errors import InvalidArgumentError
+
+
+@dataclass(frozen=True, slots=True)
+class After:
+    """A signal or message for `Task.local` that is sent later. The test does not wait for it."""
+
+    delay: Seconds
+    """Counts from the start of the flow that `local` runs."""
+    value: Any
+    """The value of the signal, or the message."""
+
+
+def store_signals(store: dict[str, Any], signals: Mapping[Signal[Any] | Mailbox[Any], Any]) -> None:
+    """Stores each value as (time in ms, bytes). No message overtakes the one before it."""
+    for signal, value in signals.items():
+        if not isinstance(signal, Mailbox):
+            sent = _timed(signal, value, 0)
+            store.setdefault("signals", {})[signal.name] = sent
+            continue
+        if not isinstance(value, list | tuple):
+            raise InvalidArgumentError(f"the mailbox {signal.name} needs a list of messages")
+        messages: list[tuple[int, bytes]] = []
+        for each in value:
+            messages.append(_timed(signal, each, messages[-1][0] if messages else 0))
+        store.setdefault("messages", {})[signal.name] = messages
+
+
+def _timed(signal: Signal[Any] | Mailbox[Any], value: Any, earliest_ms: int) -> tuple[int, bytes]:
+    if not isinstance(value, After):
+        return earliest_ms, encode_signal(signal, value)
+    check_argument("delay", "Seconds", value.delay)
+    time_ms = round(to_seconds(value.delay) * 1000)
+    return max(time_ms, earliest_ms), encode_signal(signal, value.value)

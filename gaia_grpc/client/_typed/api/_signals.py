@@ -1,0 +1,169 @@
+"""`sleep`, `Signal` and `Mailbox`: the waits of a flow that the cluster ends."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any, ClassVar, Generic, TypeVar, cast, overload
+
+import pydantic
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client._typed.replay._run import WAIT_IS_MISPLACED, current_run, misuse
+from gaia_grpc.client._typed.values._codec import TypedCodec
+from gaia_grpc.client._typed.waits._children import Wait
+from gaia_grpc.client.calls._arguments import Seconds, check_argument, to_seconds
+from gaia_grpc.client.task_results import result_of
+from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
+from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, MAX_WAIT_DAYS
+from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskNotDoneError, UndecodableError
+
+T = TypeVar("T")
+
+SHORTEST_WAIT_S = 0.001
+SEND_AGAIN = "; the first value stays, so run `gaia tasks requeue --from-start`, and send another"
+SKIP = "; to skip such a message, catch UndecodableError"
+
+
+class Channel(Generic[T]):
+    """The name and type that a flow shares with those who send to it."""
+
+    _noun: ClassVar[str]
+
+    def __init__(self, name: str, kind: Any) -> None:
+        if not _is_name(name):
+            raise ConfigError(f"the name of a {self._noun} {PLAIN_RULE}")
+        self.name = name
+        try:
+            self._codec = TypedCodec(kind)
+        except (NameError, pydantic.PydanticUserError) as error:
+            raise ConfigError(f"the {self._noun} {name} needs a usable type: {error}") from None
+
+    def __repr__(self) -> str:
+        return f"<{self._noun.title()} {self.name}>"
+
+    def _decode(self, data: bytes, advice: str = "") -> T:
+        try:
+            return cast(T, self._codec.decode(data))
+        except UndecodableError as error:
+            text = f"the {self._noun} {self.name}: {error.message}{advice}"
+            raise UndecodableError(text) from None
+
+    def _value_of(self, wait: task_pb2.Task, advice: str, timeout_text: str) -> T:
+        if value := result_of(wait):
+            return self._decode(value, advice)
+        # With this cause, a retry keeps the errors that the flow had caught before.
+        cause = TaskNotDoneError(f"the wait {wait.task_id} has ended", task_id=wait.task_id)
+        raise TimeoutError(timeout_text) from cause
+
+
+class Signal(Channel[T]):
+    """A value that each flow can get once from outside, by `TaskHandle.send`."""
+
+    _noun = "signal"
+
+    @overload
+    def __init__(self, name: str, kind: type[T]) -> None: ...
+    @overload
+    def __init__(self: Signal[Any], name: str, kind: Any) -> None: ...
+    def __init__(self, name: str, kind: Any) -> None:
+        """`kind` is the type of the value. Readers of the queue can see the name."""
+        super().__init__(name, kind)
+
+    async def wait(self, *, timeout: Seconds) -> T:
+        """In a flow, returns the value, also if it was sent earlier. The wait uses no worker.
+
+        Raises:
+            TimeoutError: it was not sent in time, and can no longer be sent.
+            TaskCancelledError: an operator has cancelled the wait.
+        """
+        check_argument("timeout", "Seconds", timeout)
+        wait = await _wait(Wait(signal=self.name), timeout, partial(self._decode, advice=""))
+        return self._value_of(wait, SEND_AGAIN, f"the signal {self.name} was not sent in time")
+
+
+class Mailbox(Channel[T]):
+    """Messages that each flow gets from outside, by `TaskHandle.send`: each once, and in order."""
+
+    _noun = "mailbox"
+
+    @overload
+    def __init__(self, name: str, kind: type[T]) -> None: ...
+    @overload
+    def __init__(self: Mailbox[Any], name: str, kind: Any) -> None: ...
+    def __init__(self, name: str, kind: Any) -> None:
+        """`kind` is the type of a message. Readers of the queue can see the name."""
+        super().__init__(name, kind)
+
+    async def next(self, *, timeout: Seconds) -> T:
+        """In a flow, returns the oldest unread message. The wait uses no worker.
+
+        Raises:
+            TimeoutError: none came in time. A later call gets those that come later.
+            UndecodableError: the message has another type. The next call gets the next one.
+            TaskCancelledError: an operator has cancelled the wait.
+        """
+        check_argument("timeout", "Seconds", timeout)
+        if (run := current_run.get()) is None or run.mailboxes is None:
+            raise misuse(WAIT_IS_MISPLACED)
+        decode = partial(self._decode, advice="")
+        found = await run.mailboxes.next(self.name, lambda wait: _wait(wait, timeout, decode))
+        return self._value_of(found, SKIP, f"the mailbox {self.name} got no message in time")
+
+
+def encode_signal(signal: Channel[T], value: T) -> bytes:
+    """A value can't be replaced, so this refuses each one that would fail the flow."""
+    if not isinstance(signal, Channel):
+        kind = type(signal).__name__
+        raise InvalidArgumentError(f"signal must be a Signal or a Mailbox, not {kind}")
+    data = signal._codec.encode(value)
+    if len(data) > MAX_SIGNAL_BYTES:
+        limit = f"{MAX_SIGNAL_BYTES >> 10} KiB"
+        raise InvalidArgumentError(
+            f"the value for the {signal._noun} {signal.name} exceeds {limit}"
+        )
+    signal._decode(data)
+    return data
+
+
+async def sleep(name: str, duration: Seconds, *, unless: Signal[Any] | None = None) -> bool:
+    """In a flow, returns True after the duration, or False once the signal has been sent.
+
+    The name must be unique among the flow's sleeps. A sleep uses no worker and no budget.
+    """
+    if not _is_name(name):
+        raise misuse(f"write sleep(name, duration); the name {PLAIN_RULE}")
+    if not isinstance(unless, Signal | None):
+        raise misuse(f"unless must be a Signal, not {type(unless).__name__}")
+    check_argument("duration", "Seconds", duration)
+    return not result_of(await _wait(Wait(name, unless.name if unless else ""), duration))
+
+
+def _is_name(name: object) -> bool:
+    return isinstance(name, str) and is_plain_id(name)
+
+
+async def _wait(
+    wait: Wait, duration: Seconds | None, decode: Callable[[bytes], object] | None = None
+) -> task_pb2.Task:
+    """Returns the finished child, or the message that has ended it."""
+    if (run := current_run.get()) is None:
+        raise misuse(WAIT_IS_MISPLACED)
+    duration_s = to_seconds(duration)
+    if duration_s is None or not duration_s <= MAX_WAIT_DAYS * 86_400:
+        name = wait.sleep or wait.signal or wait.mailbox
+        raise misuse(f"the wait {name} needs a length of at most {MAX_WAIT_DAYS} days")
+    duration_s = max(duration_s, SHORTEST_WAIT_S)
+    if wait.mailbox and (message := run.overtaken_message(wait, duration_s)) is not None:
+        return message
+    stored = wait._replace(sleep=run.name_of_children(wait.sleep)) if wait.sleep else wait
+    [child] = await run.wait(
+        wait.key,
+        stored.key,
+        lambda children, _: children.wait(stored, duration_s),
+        is_timed=True,
+        decode=decode,
+    )
+    if wait.signal and child.result:
+        run.round_end.received_signal = wait.signal
+    return child

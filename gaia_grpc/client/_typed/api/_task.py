@@ -1,0 +1,345 @@
+"""A typed task, which enqueues and runs one function, and the handle of an enqueued one."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import time
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from itertools import islice
+from typing import Any, Generic, TypedDict, TypeVar, Unpack, cast
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client._tasks._headers import add_trace_context
+from gaia_grpc.client._tasks._listing import check_options_applied
+from gaia_grpc.client._tasks._output_reader import OutputChunk, OutputStream
+from gaia_grpc.client._typed._status import TaskStatus, read_status
+from gaia_grpc.client._typed.api._caller import Caller
+from gaia_grpc.client._typed.api._local_signals import store_signals
+from gaia_grpc.client._typed.api._signals import Mailbox, Signal, encode_signal
+from gaia_grpc.client._typed.api._step import ONE_CHILD
+from gaia_grpc.client._typed.replay._function import TaskFunction
+from gaia_grpc.client._typed.replay._rounds import IS_MISPLACED
+from gaia_grpc.client._typed.replay._run import WAIT_IS_MISPLACED, current_run, misuse
+from gaia_grpc.client._typed.stand_ins._dry_run import DryChildren
+from gaia_grpc.client._typed.stand_ins._local import run_locally
+from gaia_grpc.client._typed.values._idempotency import enqueue_spec, ignore_dict_order
+from gaia_grpc.client._typed.values._stored_handles import StorableHandle, declared_tasks
+from gaia_grpc.client._typed.waits._children import MAX_BATCH_TASKS, Children
+from gaia_grpc.client.calls._arguments import Seconds, check_argument
+from gaia_grpc.client.calls._cleanup import shielded
+from gaia_grpc.client.client import Client
+from gaia_grpc.client.codecs import Codec
+from gaia_grpc.client.jobs import Fail, _Suspend, current_job
+from gaia_grpc.client.task_results import outcome_error, result_of, state_word
+from gaia_grpc.client.task_specs import new_task
+from gaia_grpc.common.task_parts import MAX_CHILDREN
+from gaia_grpc.errors import (
+    InvalidArgumentError,
+    TaskFailedError,
+    TaskOutcomeError,
+    UndecodableError,
+)
+
+A = TypeVar("A")
+R = TypeVar("R")
+
+JUST_ENQUEUED_S = 0.005
+"""So soon after its enqueue a task is hardly ever finished, so `result` begins with its watch."""
+
+
+class ChildOptions(TypedDict, total=False):
+    affinity: str
+    priority: int
+    max_retries: int
+    delay: Seconds
+    deadline: Seconds
+    headers: Mapping[str, str]
+
+
+class Options(ChildOptions, total=False):
+    idempotency_key: str
+    fair_key: str
+    account: str
+
+
+class TaskHandle(StorableHandle, Generic[R]):
+    """An enqueued task. `Task.handle` makes one from its `task_id`."""
+
+    def __init__(self, task_id: str, caller: Caller, codec: Codec[R]) -> None:
+        """Use `Task.enqueue`."""
+        self.task_id = task_id
+        self._caller, self._codec = caller, codec
+        self._enqueued: tuple[float, str, task_pb2.TaskState.ValueType] | None = None
+        """When the enqueue returned, and the task's type and state."""
+
+    def __repr__(self) -> str:
+        return f"<TaskHandle {self.task_id}>"
+
+    def _result(self, timeout: Seconds | None) -> Callable[[Client], Awaitable[R]]:
+        if (run := current_run.get()) is not None and run.children is not None:
+            raise misuse(f"a flow that waits for a handle would block its worker; {ONE_CHILD}")
+        check_argument("timeout", "Seconds", timeout)
+        known = None
+        if self._enqueued is not None:
+            enqueued_s, task_type, state = self._enqueued
+            if time.monotonic() - enqueued_s < JUST_ENQUEUED_S:
+                known = task_pb2.Task(task_id=self.task_id, task_type=task_type, state=state)
+
+        async def result(client: Client) -> R:
+            task = await client.tasks._finished(
+                self.task_id, timeout, without_payload=True, just_enqueued=known
+            )
+            return self._codec.decode(result_of(task))
+
+        return result
+
+    async def result(self, *, timeout: Seconds | None = None) -> R:
+        """Waits for the result; see `TasksApi.result` for errors."""
+        return await self._caller.call(self._result(timeout))
+
+    def result_blocking(self, *, timeout: Seconds | None = None) -> R:
+        """The same as `result`, without asyncio."""
+        return self._caller.call_blocking(self._result(timeout))
+
+    async def status(self) -> TaskStatus:
+        """Returns the task's state, progress, open waits and finished steps."""
+        return await self._caller.call(lambda client: read_status(client, self.task_id))
+
+    def status_blocking(self) -> TaskStatus:
+        """The same as `status`, without asyncio."""
+        return self._caller.call_blocking(lambda client: read_status(client, self.task_id))
+
+    def _send(
+        self, signal: Signal[A] | Mailbox[A], value: A, message_id: str
+    ) -> Callable[[Client], Awaitable[object]]:
+        data = encode_signal(signal, value)
+        if isinstance(signal, Mailbox):
+            return lambda client: client.tasks.send_message(
+                self.task_id, signal.name, data, message_id=message_id
+            )
+        if message_id:
+            raise InvalidArgumentError("message_id is for a Mailbox; a signal has one value")
+        return lambda client: client.tasks.send_signal(self.task_id, signal.name, data)
+
+    async def send(self, signal: Signal[A] | Mailbox[A], value: A, *, message_id: str = "") -> None:
+        """Gives the flow a value, also before it waits. A mailbox takes each `message_id` once.
+
+        See `TasksApi.send_signal` and `TasksApi.send_message` for errors.
+        """
+        await self._caller.call(self._send(signal, value, message_id))
+
+    def send_blocking(
+        self, signal: Signal[A] | Mailbox[A], value: A, *, message_id: str = ""
+    ) -> None:
+        """The same as `send`, without asyncio."""
+        self._caller.call_blocking(self._send(signal, value, message_id))
+
+    async def cancel(self, reason: str = "") -> None:
+        """Cancels the task and its children."""
+        await self._caller.call(lambda client: client.tasks.cancel(self.task_id, reason))
+
+    async def output(self) -> AsyncIterator[OutputChunk]:
+        """Yields what the task writes with `current_job().write`, until it has finished."""
+        call = self._caller.call
+        stream: OutputStream = await call(lambda at: at.tasks.output(self.task_id).__aenter__())
+        try:
+            while (chunk := await call(lambda _: stream.next())) is not None:
+                yield chunk
+        finally:
+            with shielded():
+                await asyncio.shield(call(lambda _: stream.close()))
+
+
+class Task(Generic[A, R]):
+    """A function of `@app.task` or `@app.flow`. The options are those of `TasksApi.enqueue`."""
+
+    _is_remote = False
+    """Whether another program runs it."""
+
+    def __init__(
+        self, name: str, function: Callable[[A], Any], caller: Caller, is_flow: bool
+    ) -> None:
+        """Use `App.task` or `App.flow`."""
+        self.name = name
+        typed = TaskFunction(name, function, is_flow=is_flow)
+        self._caller, self._handler = caller, typed.handler
+        self._argument, self._result = typed.argument, typed.result
+        declared_tasks[name] = self
+
+    def spec(self, argument: A, **options: Unpack[Options]) -> task_pb2.NewTask:
+        """Returns a new task for `App.schedule` or `TasksApi.enqueue_batch`."""
+        return ignore_dict_order(new_task(self.name, argument, codec=self._argument, **options))
+
+    def _enqueue(self, argument: A, options: Options) -> Callable[[Client], Awaitable[Any]]:
+        if key := options.get("idempotency_key"):
+            spec = self.spec(argument, **options)
+            self._caller.before_enqueue(key)
+            return lambda client: enqueue_spec(client, spec)
+        payload = self._argument.encode(argument)
+        return lambda client: client.tasks.enqueue(self.name, payload, **options)
+
+    async def enqueue(self, argument: A, **options: Unpack[Options]) -> TaskHandle[R]:
+        """Adds the task to the queue."""
+        return self._handle_of(await self._caller.call(self._enqueue(argument, options)), options)
+
+    def enqueue_blocking(self, argument: A, **options: Unpack[Options]) -> TaskHandle[R]:
+        """The same as `enqueue`, without asyncio."""
+        response = self._caller.call_blocking(self._enqueue(argument, options))
+        return self._handle_of(response, options)
+
+    def _handle_of(self, response: Any, options: Options) -> TaskHandle[R]:
+        self._caller.after_enqueue(options.get("idempotency_key") or "", response.task_id)
+        handle = self.handle(response.task_id)
+        if isinstance(response, task_pb2.EnqueueTaskResponse):  # with a key, it may be an old task
+            handle._enqueued = time.monotonic(), self.name, response.task.state
+        return handle
+
+    def handle(self, task_id: str) -> TaskHandle[R]:
+        """Returns the handle of an existing task of this type."""
+        handle: TaskHandle[R] = TaskHandle(task_id, self._caller, self._result)
+        handle._task_type = self.name
+        return handle
+
+    def _find(self, key: object) -> Callable[[Client], Awaitable[TaskHandle[R] | None]]:
+        if not isinstance(key, str) or not key:
+            raise ValueError(f"idempotency_key must be a string that is not empty, not {key!r}")
+        request = task_pb2.ListTasksRequest(
+            task_type=self.name, idempotency_key=key, best_match=True
+        )
+        self._caller.before_enqueue(key)  # it finds what an enqueue would return
+
+        async def find(client: Client) -> TaskHandle[R] | None:
+            page = await client.call(lambda peer: peer.tasks.ListTasks, request)
+            check_options_applied(request, page)
+            return self.handle(page.tasks[0].task_id) if page.tasks else None
+
+        return find
+
+    async def find(self, idempotency_key: str) -> TaskHandle[R] | None:
+        """Returns the task of this type that an enqueue with this key would return.
+
+        Otherwise returns the newest one of another principal that the app may read, or None. That
+        task is of the app's school; for an app without a school, it has none.
+        """
+        return await self._caller.call(self._find(idempotency_key))
+
+    def find_blocking(self, idempotency_key: str) -> TaskHandle[R] | None:
+        """The same as `find`, without asyncio."""
+        return self._caller.call_blocking(self._find(idempotency_key))
+
+    async def local(
+        self,
+        argument: A,
+        store: dict[str, Any] | None = None,
+        *,
+        signals: Mapping[Any, Any] | None = None,
+    ) -> R:
+        """Makes one attempt without a cluster, for a unit test. Errors are raised as they are.
+
+        A second call with the same `store` is a retry. `store["output"]` has the written text.
+        A flow and its children get what `signals` has: a value for each `Signal`, and a list for
+        each `Mailbox`. `After` delays a value. Waits take no real time, unless a step is running.
+        """
+        store = {} if store is None else store
+        store_signals(store, signals or {})
+        data = await run_locally(self._handler, self.spec(argument), store)
+        return cast(R, self._result.decode(data))
+
+    def continue_as_new(self, argument: A) -> R:
+        """`return flow.continue_as_new(argument)` begins the flow's next round with this argument.
+
+        Its steps, maps, waits, retries and limits begin anew. It keeps its id, key, deadline,
+        signals and output, and the messages that `next` has not returned by now.
+        """
+        run = current_run.get()
+        if run is None or current_job().task_type != self.name:
+            raise misuse(IS_MISPLACED)
+        try:
+            payload = self._argument.encode(argument)
+            self._argument.decode(payload)  # once the round has ended, nothing can correct it
+            return cast(R, run.next_round(payload))
+        except InvalidArgumentError as error:
+            raise misuse(f"the argument of continue_as_new: {error.message}") from None
+        except Fail as error:
+            run.fail(error)
+            raise
+
+    async def map(
+        self, name: str, arguments: Iterable[A], **options: Unpack[ChildOptions]
+    ) -> list[R | TaskOutcomeError]:
+        """In a flow, runs one child for each argument; returns their results or errors in order.
+
+        The flow leaves its worker meanwhile, and then runs again from its start.
+        """
+        run = current_run.get()
+        if run is None:
+            raise misuse(WAIT_IS_MISPLACED)
+        group = run.name_of_children(name)
+        values: list[A] = []
+        specs: list[task_pb2.NewTask] = []
+
+        async def outcomes(children: Children, replaceable: int) -> list[task_pb2.Task] | _Suspend:
+            children.handlers[self.name] = self._handler
+            if isinstance(children, DryChildren):
+                self._check_results(name, group, children)
+            if not specs:  # a run may ask again, and `arguments` may be an iterator
+                values.extend(islice(arguments, MAX_CHILDREN + 1))
+                specs.extend(await self._specs(group, values, options))
+            return await children.outcomes(specs, self._argument, values, replaceable)
+
+        children = await run.wait(name, group, outcomes, is_timed=False)
+        return list(map(self._outcome_of, children))
+
+    def _check_results(self, name: str, group: str, children: DryChildren) -> None:
+        """Tells a check of stored results that don't decode, since the flow may ignore those."""
+        try:
+            for result in children.results_of(group):
+                self._result.decode(result)
+        except UndecodableError as error:
+            text = f"a result of the map {name!r}: {error.message}"
+            if not self._is_remote:
+                raise Fail(text, error_type="StepChanged") from None
+            children.doubt = text  # its worker may have been wrong from the start
+
+    def _outcome_of(self, child: task_pb2.Task) -> R | TaskOutcomeError:
+        if child.state != task_pb2.TASK_STATE_COMPLETED:
+            return outcome_error(child)
+        try:
+            return cast(R, self._result.decode(child.result))
+        except UndecodableError as error:
+            return TaskFailedError(
+                f"task {child.task_id} ({self.name}) has a wrong result: {error.message}; correct "
+                "the result's type and requeue the flow, or correct the worker and rename the map",
+                task_id=child.task_id,
+                task_type=self.name,
+                state=state_word(child),
+                error_type=type(error).__name__,
+                last_error=error.message,
+            )
+
+    async def _specs(
+        self, name: str, arguments: Iterable[A], options: ChildOptions
+    ) -> list[task_pb2.NewTask]:
+        job, specs = current_job(), list[task_pb2.NewTask]()
+        options = {"priority": job.task.priority, "headers": job.headers, **options}
+        # Readers see the key but no payload, and must not guess an argument from it.
+        salt = hashlib.sha256(job.payload).digest()
+        for index, each in enumerate(arguments):
+            if index == MAX_CHILDREN:
+                raise Fail(f"map {name!r}: a flow may have {MAX_CHILDREN:,} children")
+            key = f"{name}/{index}/{self._argument.fingerprint(each, salt)}"
+            spec = new_task(self.name, each, codec=self._argument, idempotency_key=key, **options)
+            specs.append(add_trace_context(spec))
+            if len(specs) % MAX_BATCH_TASKS == 0:
+                await asyncio.sleep(0)  # the worker's other tasks continue
+        return specs
+
+
+class DeclaredTask(Task[Any, Any]):
+    """The interface of a task for its `App`. `Task` is the part that programs may use."""
+
+    @property
+    def handler(self) -> Any:
+        return self._handler

@@ -1,0 +1,102 @@
+"""The function of a typed task as a worker's handler, from the payload to the result's bytes."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import textwrap
+from collections.abc import Awaitable, Callable
+from typing import Any, TypeVar
+
+from gaia_grpc.client._typed.replay._fit import is_awaited
+from gaia_grpc.client._typed.replay._run import Run, current_run
+from gaia_grpc.client._typed.stand_ins._dry_run import DryClaim
+from gaia_grpc.client._typed.stand_ins._local import LocalChildren, LocalClaim
+from gaia_grpc.client._typed.values._codec import codec_of
+from gaia_grpc.client._typed.waits._children import Children
+from gaia_grpc.client.jobs import (
+    AnyJob,
+    Fail,
+    Pause,
+    Release,
+    Retry,
+    _NextRound,
+    _Suspend,
+    held_claim_of,
+)
+from gaia_grpc.common.task_parts import read_entries
+from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskOutcomeError
+
+E = TypeVar("E", bound=Exception)
+
+
+class TaskFunction:
+    def __init__(self, name: str, function: Callable[[Any], Any], *, is_flow: bool) -> None:
+        if len(names := list(inspect.signature(function).parameters)) != 1:
+            raise ConfigError(
+                f"the task {name} must take one argument, such as a dataclass or None"
+            )
+        self._function, self.is_flow = function, is_flow
+        self.argument, self.result = codec_of(function, names[0]), codec_of(function, "return")
+        self.handler: Any = self._run if inspect.iscoroutinefunction(function) else self._run_plain
+
+    async def _run(self, job: AnyJob, call: Awaitable[Any] | None = None) -> bytes | _NextRound:
+        claim = held_claim_of(job)
+        children: Children | None = None
+        if isinstance(claim, DryClaim):
+            children = claim.children
+            has_begun = any(map(is_awaited, await children.read()))
+            if not has_begun and not read_entries(claim.task.checkpoint):
+                self.argument.decode(job.payload)
+                raise _Suspend  # nothing is stored, and no worker may have run any of its code
+        elif self.is_flow:
+            children = LocalChildren(claim) if isinstance(claim, LocalClaim) else Children(claim)
+        call = call or self._function(self.argument.decode(job.payload))
+        try:
+            result = await Run(claim, children).drive(call)
+            return result if isinstance(result, _NextRound) else self._encode(result)
+        except (ExceptionGroup, TaskOutcomeError) as error:
+            if (signal := self._signal_in(error)) is None:
+                raise
+        raise signal
+
+    def _signal_in(self, error: Exception) -> Exception | None:
+        """Returns what says how the attempt ends. Of several in a group, the most final counts."""
+        if failure := _find(Fail, error):
+            return failure
+        if self.is_flow and (of_child := _find(TaskOutcomeError, error)):
+            failure = Fail(of_child.message)  # a retry would get the same error from its child
+            failure.__cause__ = of_child
+            return failure
+        return _find(Pause, error) or _find(Retry, error) or _find(Release, error)
+
+    def _run_plain(self, job: AnyJob) -> bytes | Awaitable[bytes | _NextRound]:
+        current_run.set(None)
+        value = self._function(self.argument.decode(job.payload))
+        return self._run(job, value) if inspect.isawaitable(value) else self._encode(value)
+
+    def _encode(self, result: object) -> bytes:
+        try:
+            return self.result.encode(result)
+        except InvalidArgumentError as error:
+            raise Fail(f"the result: {error.message}", error_type="TypeError") from None
+
+
+def is_placeholder(function: Callable[..., Any]) -> bool:
+    """Returns whether the body is only `...`, perhaps after a docstring."""
+    try:
+        definition = ast.parse(textwrap.dedent(inspect.getsource(function))).body[0]
+    except Exception:  # it is only for a warning, and the source may be missing or a fragment
+        return False
+    if not isinstance(definition, ast.FunctionDef | ast.AsyncFunctionDef):
+        return False
+    body = definition.body[ast.get_docstring(definition) is not None :]
+    return list(map(ast.unparse, body)) == ["..."]
+
+
+def _find(kind: type[E], error: Exception) -> E | None:
+    """Returns the first error of this kind, also from nested groups."""
+    found: Exception | None = error.subgroup(kind) if isinstance(error, ExceptionGroup) else error
+    while isinstance(found, ExceptionGroup):
+        found = found.exceptions[0]
+    return found if isinstance(found, kind) else None

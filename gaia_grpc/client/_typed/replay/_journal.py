@@ -1,0 +1,409 @@
+"""The outcomes of a task's steps and maps, in the order in which its function saw them.
+
+Each is a line of JSON in the task's checkpoint. This is a stored format:
+
+    step, value    the name and value of a finished step
+    output, cost   what it wrote and reported, if anything
+    event, name    the kind and the name of any other outcome; see `Kind`
+    error          the error of a failed step
+    caused_by      of a failed step, the names of the steps inside it whose errors led to its own
+    in, at, beside the place in the order; see `Entry`
+    expected       false if the function may no longer make the call
+    compared       false if the run after a failure has not made the call, so later runs may skip it
+    seen           false if its run had ended before its turn, and no later run has got to it
+    children       of a retry, the number of children that the flow had then
+    discarded      of a retry, the number of children before the last `Retry(from_start=True)`
+    patched        of a patch, its value
+    refusal        of a retry, why it was impossible; each later run fails with this text
+
+Workers of 0.7.0 know only the first four keys, and need `step` and `value` in each line. So an
+event also has a `step` that no function asks for, and the value null. The cluster recognizes an
+event by the bytes `,"value":null,"event":"`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, field
+from enum import StrEnum
+from itertools import dropwhile
+from typing import Any
+
+from gaia_grpc.client._typed.values._step_errors import shorten_error
+from gaia_grpc.client._typed.waits._limits import WARNING_PERCENT, warn_of_limit
+from gaia_grpc.client.attempts import LOG, discard_outcome
+from gaia_grpc.client.held_claim import HeldClaim
+from gaia_grpc.common.task_parts import MAX_STEPS_BYTES, read_entries
+
+
+class Kind(StrEnum):
+    VALUE = "value"
+    ERROR = "error"
+    CANCELLED = "cancelled"
+    """The function cancelled the call, as a timeout or a `TaskGroup` does."""
+    MAP = "map"
+    """A map, a sleep or a wait for a signal returned. Its results are in the children."""
+    PATCH = "patch"
+    """The value of `patched`. It has no place in the order, so the call can be added or removed."""
+    RETRY = "retry"
+    """Stands in for removed failures, if the flow has children or no other entry is left.
+
+    It also records a refused retry from the start.
+    """
+
+
+_ENCODER = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
+_WARNING_BYTES = MAX_STEPS_BYTES * WARNING_PERCENT / 100
+FAILURES = (Kind.ERROR, Kind.CANCELLED)
+MAX_LOSER_DELAY_S = 0.5
+"""A later cancellation has another cause, such as a timeout, so a retry repeats its call."""
+PATCH_PREFIX = "patched:"
+"""Older workers take a patch for a call, whose name must differ from those of steps."""
+SMALLER_STEPS = (
+    "before it fails, store large values elsewhere, or continue in a new task; a flow can "
+    "`return flow.continue_as_new(state)`"
+)
+
+
+@dataclass(eq=False)
+class Entry:
+    kind: str
+    name: str
+    content: dict[str, Any] = field(default_factory=dict)
+    """The value or error, the output and the cost."""
+    parent: str | None = None
+    """The step that made the call; None for the task's function."""
+    at_s: float | None = None
+    """Seconds from the start of the parent to the outcome. None if it has no place in the order."""
+    beside: int | None = None
+    """The number of the parent's other calls in flight; None if it awaited only this one."""
+    is_expected: bool = True
+    """False if the function may have left the path on which it made this call."""
+    is_compared: bool = True
+    """False if skipping this call is no sign of changed code. It has no effect on the order."""
+    is_seen: bool = True
+    """False if no run's function has got this outcome. `patched` and the check need it."""
+    branch: int = 0
+    """Identifies the asyncio task that saw it in this run; 0 if none has. It is not stored."""
+    is_rival: bool = True
+    """False if this run saw the call fail, and no wait return during it. It is not stored."""
+
+    @classmethod
+    def from_line(cls, line: dict[str, Any]) -> Entry:
+        content = dict(line)
+        kind, name = content.pop("event", Kind.VALUE), content.pop("step")
+        if kind != Kind.VALUE:
+            name = content.pop("name", name)
+        parent, at_s, beside = (content.pop(key, None) for key in ("in", "at", "beside"))
+        is_expected = content.pop("expected", True)
+        is_compared, is_seen = content.pop("compared", True), content.pop("seen", True)
+        return cls(kind, name, content, parent, at_s, beside, is_expected, is_compared, is_seen)
+
+    def encode(self) -> bytes:
+        line: dict[str, Any] = {"step": self.name}
+        if self.kind != Kind.VALUE:
+            line.update(
+                step=f"{self.name}#{self.kind}", value=None, event=self.kind, name=self.name
+            )
+        line.update(self.content, at=self.at_s)
+        if self.parent is not None:
+            line["in"] = self.parent
+        if self.beside is not None:
+            line["beside"] = self.beside
+        if not self.is_expected:
+            line["expected"] = False
+        if not self.is_compared:
+            line["compared"] = False
+        if not self.is_seen:
+            line["seen"] = False
+        text = _ENCODER.encode(line) + "\n"
+        return text.encode(errors="backslashreplace")
+
+
+def failures_to_repeat(entries: list[Entry], causes: Collection[Entry | None]) -> set[Entry]:
+    """Returns the failures that a retry forgets; see `Journal.forget_failures`."""
+    scopes: defaultdict[str | None, list[Entry]] = defaultdict(list)
+    for entry in entries:
+        scopes[entry.parent].append(entry)
+    ends = set(causes)
+    if None in ends:  # the error of a child is from the last map, or from an earlier one
+        ends.update([each for each in entries if each.kind == Kind.MAP][-1:])
+    forgotten = list(_not_caught(scopes.pop(None, []), ends))
+    for outer in forgotten:  # it grows by the failures inside these steps
+        if outer.kind == Kind.ERROR and (scope := scopes.pop(outer.name, None)):
+            if causes and ends.isdisjoint(scope):  # a replayed error has no traceable cause
+                ends.update(_stored_causes(outer, scope))
+            forgotten.extend(_not_caught(scope, ends))
+    for scope in scopes.values():
+        is_interrupted = causes and ends.isdisjoint(scope)
+        forgotten.extend(_interrupted(scope) if is_interrupted else _not_caught(scope, ends))
+    return set(forgotten)
+
+
+def _losers(entries: list[Entry]) -> set[Entry]:
+    """Returns the calls that have lost a race against a wait, if a step has finished since.
+
+    This is a guess, which the manual does not promise. Programs of 0.11.0 may rely on it.
+
+    For example, a time limit ends, the function cancels a booking, and a step undoes it. The losers
+    directly follow the wait, and were in flight beside it. For calls that this run has not
+    reached, only the stored number of those is known.
+    """
+    settled, unsettled = set[Entry](), list[Entry]()
+    rival_count, until_s = 0, 0.0
+    for entry in (each for each in entries if each.parent is None):
+        if entry.kind != Kind.CANCELLED:
+            rival_count = (entry.beside or 0) if entry.kind == Kind.MAP else 0
+            until_s = (entry.at_s or 0) + MAX_LOSER_DELAY_S
+        elif (entry.at_s or 0) > until_s:
+            rival_count = 0
+        elif rival_count and entry.is_rival and _is_cancelled_branch(entry):
+            unsettled.append(entry)
+            rival_count -= 1
+        if entry.kind == Kind.VALUE:
+            settled.update(unsettled)
+            unsettled.clear()
+    return settled
+
+
+def _begun_again(entries: list[Entry]) -> set[Entry]:
+    """Returns the cancellations of calls that have returned later, as in a loop of races.
+
+    Calls of one name get their entries in turn, so without these the first would get the outcome.
+    """
+    returned, found = set[str](), set[Entry]()
+    for entry in reversed(entries):
+        if entry.kind not in FAILURES:
+            returned.add(entry.name)
+        elif entry.kind == Kind.CANCELLED and entry.name in returned:
+            found.add(entry)
+    return found
+
+
+def _interrupted(entries: list[Entry]) -> Iterator[Entry]:
+    """Yields the calls that were cancelled together with the step around them."""
+    continued: set[int] = set()
+    for entry in reversed(entries):
+        if entry.kind != Kind.CANCELLED:
+            continued.add(entry.branch)
+        elif not entry.branch or entry.branch not in continued:
+            yield entry
+
+
+def _stored_causes(outer: Entry, scope: list[Entry]) -> list[Entry]:
+    """Workers up to 0.11.0 store no causes. Then only an equal error shows one."""
+    if names := outer.content.get("caused_by"):
+        last_failures = {each.name: each for each in scope if each.kind in FAILURES}
+        return [last_failures[name] for name in names if name in last_failures]
+    return [each for each in scope if each.content.get("error") == outer.content["error"]][-1:]
+
+
+def _not_caught(entries: list[Entry], causes: Collection[Entry | None]) -> Iterator[Entry]:
+    """Yields the failures of one function from its first cause on, or all if it has no cause."""
+    indexes = [index for index, each in enumerate(entries) if each in causes]
+    start = indexes[0] if indexes else 0
+    # A timeout cancels concurrent steps together, but its error names only one of them.
+    while start and all(_is_cancelled_branch(each) for each in entries[start - 1 : start + 1]):
+        start -= 1
+    failed_branches = {0, *(entries[index].branch for index in indexes)}
+    continued, finished = set[int](), set[str]()
+    for entry in reversed(entries[start:]):
+        if entry.kind in FAILURES:
+            is_caught = entry.branch in continued or (
+                entry.name in finished and entry.branch not in failed_branches
+            )
+            if entry.kind == Kind.CANCELLED or not is_caught:
+                yield entry
+        elif indexes:
+            finished.add(entry.name)  # a value that came after the attempt's end has no branch
+            if entry.branch not in failed_branches:
+                continued.add(entry.branch)  # a concurrent branch has caught its earlier errors
+
+
+def _is_cancelled_branch(entry: Entry) -> bool:
+    return entry.kind == Kind.CANCELLED and entry.beside is not None
+
+
+class Journal:
+    """Changes stay in memory until `save`. New entries are appended; other changes replace all."""
+
+    def __init__(self, claim: HeldClaim) -> None:
+        self._claim = claim
+        self.values: dict[str, Entry] = {}
+        """The finished steps by name."""
+        self.patches: dict[str, bool] = {}
+        self._entries: list[Entry] = []
+        self._by_parent: defaultdict[str | None, list[Entry]] = defaultdict(list)
+        self.has_steps = False
+        self.children_before_retry = 0
+        """So many children may have got their arguments from failures that are now removed."""
+        self.discarded_children = 0
+        self.refusal: str | None = None
+        self._read(claim.task.checkpoint)
+        self._earlier_failures = {each for each in self._entries if each.kind in FAILURES}
+        self.is_foreign = bool(claim.task.checkpoint) and not self._entries
+        """Whether the checkpoint is from `job.checkpoint`."""
+        self._sent_entries, self._sent_bytes = len(self._entries), len(claim.task.checkpoint)
+        self._is_edited = False
+        self._version = self._saved_version = 0
+        self._sending: asyncio.Task[None] | None = None
+
+    def _read(self, checkpoint: bytes) -> None:
+        lines = read_entries(checkpoint)
+        # A worker of 0.7.0 ignores failures. If it finished such a step, it went on with the value.
+        of_old_workers = {line["step"] for line in lines if "at" not in line}
+        for entry in map(Entry.from_line, lines):
+            if entry.kind not in FAILURES or entry.name not in of_old_workers:
+                self._add(entry)
+
+    def _add(self, entry: Entry) -> None:
+        self._entries.append(entry)
+        self.has_steps |= entry.kind != Kind.MAP
+        if entry.kind == Kind.VALUE:
+            self.values[entry.name] = entry
+        if entry.kind == Kind.RETRY:
+            self.children_before_retry = entry.content.get("children", 0)
+            self.discarded_children = entry.content.get("discarded", 0)
+            self.refusal = entry.content.get("refusal")
+        elif entry.kind == Kind.PATCH:
+            self.patches[entry.name.removeprefix(PATCH_PREFIX)] = entry.content["patched"]
+        else:
+            self._by_parent[entry.parent].append(entry)
+            self._by_parent.pop(entry.name, None)  # nothing replays the steps inside it
+
+    def take_entries_of(self, parent: str | None) -> list[Entry]:
+        """Returns what the function, or a step that was in flight, has seen in earlier runs."""
+        return self._by_parent.pop(parent, [])
+
+    def append(self, entry: Entry) -> None:
+        """The entry of a map waits for the next change, or for `include_maps`.
+
+        If a checkpoint grows, the cluster assumes that the flow has used its children's outcomes,
+        and a requeue of the flow no longer requeues those that failed.
+        """
+        self._add(entry)
+        if entry.kind != Kind.MAP:
+            self._version += 1
+
+    def add_patch(self, name: str, value: bool) -> None:
+        """It is saved before the next step or wait, which may depend on it."""
+        self._claim.has_steps = True
+        self.append(Entry(Kind.PATCH, PATCH_PREFIX + name, {"patched": value}))
+
+    def stop_comparing(self, entries: list[Entry]) -> None:
+        for entry in entries:
+            entry.is_compared = False
+            self.note_edit()
+
+    def include_maps(self) -> None:
+        """Makes the next `save` send the new entries even if all are those of maps."""
+        if self._sent_entries < len(self._entries):
+            self._version += 1
+
+    def move(self, entry: Entry, *, before: Entry) -> None:
+        self._entries.remove(entry)
+        self._entries.insert(self._entries.index(before), entry)
+        self.note_edit()
+
+    def withdraw(self, entry: Entry) -> None:
+        """Takes back an outcome that the function does not see. A value is paid for, and stays."""
+        entry.at_s = None
+        is_unsent_map = entry.kind == Kind.MAP and entry in self._entries[self._sent_entries :]
+        if entry.kind != Kind.VALUE:
+            self._entries.remove(entry)
+        if not is_unsent_map:  # see `append`
+            self.note_edit()
+
+    def forget_failures(self, causes: Collection[Entry | None], child_count: int) -> None:
+        """Lets the next attempt repeat the steps or children (None) that have ended this one."""
+        outcomes = [each for each in self._entries if each.kind != Kind.PATCH]
+        forgotten = failures_to_repeat(outcomes, causes) - _begun_again(outcomes)
+        if not causes:
+            forgotten -= _losers(outcomes)
+            # All or none, since a later failure may have followed from an earlier one.
+            if not any(map(self._may_be_reached, forgotten)):
+                return
+        if not forgotten:
+            return
+        for entry in dropwhile(lambda each: each not in forgotten, self._entries):
+            entry.is_expected = False
+        self._keep([each for each in self._entries if each not in forgotten], child_count)
+
+    def _may_be_reached(self, failure: Entry) -> bool:
+        """Returns whether this run may have seen the failure.
+
+        One without a place in the order gets no turn, and so no branch.
+        """
+        return bool(failure.branch) or failure.at_s is None or failure not in self._earlier_failures
+
+    def forget_all(self, child_count: int) -> None:
+        """Lets the next attempt repeat all steps and children."""
+        self.discarded_children, self.has_steps = child_count, True
+        self._keep([], child_count)
+
+    def refuse_later_runs(self, text: str) -> None:
+        """Only a requeue from the start, which discards the checkpoint, ends this."""
+        self.is_foreign = False
+        self._add(Entry(Kind.RETRY, "", {"refusal": text}))
+        self.note_edit()
+
+    def _keep(self, entries: list[Entry], child_count: int) -> None:
+        self._entries = [each for each in entries if each.kind != Kind.RETRY]
+        if child_count or not self._entries:  # a checkpoint can't become empty
+            content = {"children": child_count}
+            if self.discarded_children:
+                content["discarded"] = self.discarded_children
+            self._entries.append(Entry(Kind.RETRY, "", content))
+        self.note_edit()
+
+    def note_edit(self) -> None:
+        """Makes the next `save` send all entries."""
+        self._is_edited = True
+        self._version += 1
+
+    async def save(self) -> None:
+        """Returns once the cluster has all changes so far. Concurrent callers share a request."""
+        if not self.has_steps or self.is_foreign:
+            return  # a flow without steps may use its checkpoint itself
+        version = self._version
+        while self._saved_version < version:
+            if self._sending is None:
+                self._sending = asyncio.create_task(self._send())
+                self._sending.add_done_callback(discard_outcome)
+            # A cancelled request could still arrive, even after the next one.
+            await asyncio.shield(self._sending)
+
+    async def _send(self) -> None:
+        """After an error `_sending` stays, so that each later `save` raises it too."""
+        earlier_bytes = self._sent_bytes
+        replaces, self._is_edited = self._is_edited or not self._claim.can_append, False
+        if replaces:
+            self._sent_entries = self._sent_bytes = 0
+        version, offset = self._version, self._sent_bytes
+        data = b"".join(each.encode() for each in self._entries[self._sent_entries :])
+        if offset + len(data) > MAX_STEPS_BYTES and self._shorten_errors():
+            replaces, offset, data = True, 0, b"".join(each.encode() for each in self._entries)
+        self._sent_entries, self._sent_bytes = len(self._entries), offset + len(data)
+        await self._claim.store_steps(data, None if replaces else offset)
+        self._saved_version, self._sending = version, None
+        if earlier_bytes < _WARNING_BYTES <= self._sent_bytes:
+            warn_of_limit(self._claim.task.task_id, "the 1 MiB for its steps", SMALLER_STEPS)
+
+    def _shorten_errors(self) -> bool:
+        """Returns whether that has made room."""
+        count = 0
+        for content in (each.content for each in self._entries if each.kind == Kind.ERROR):
+            short = shorten_error(content["error"])
+            count += short != content["error"]
+            content["error"] = short
+        if count:
+            text = "the steps of task %s exceed 1 MiB, so %d stored errors are shortened"
+            LOG.warning(text, self._claim.task.task_id, count)
+        return count > 0
+
+    def close(self) -> None:
+        if self._sending is not None:
+            self._sending.cancel()

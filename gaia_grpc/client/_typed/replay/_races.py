@@ -1,0 +1,84 @@
+"""Finds the races of maps that a flow can't decide as plain Python would.
+
+Without a sleep or signal, the cluster wakes a flow once all its maps have ended, and `Order` then
+returns them by the time of their ends. So a call that follows the earlier of two maps begins late,
+and may wrongly lose against the other one. Below feature level 30, or without a free worker, the
+same happens to a call that follows a timer.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Collection
+
+from gaia_grpc.client._typed.replay._order import Call, let_branches_run
+from gaia_grpc.client.attempts import LOG
+from gaia_grpc.client.jobs import Fail
+
+LATE_CALL = (
+    "%r has lost a race against %r, but it began late, since concurrent maps wait for each other. "
+    "Make each branch a child flow"
+)
+OVERDUE_CALL = (
+    "%r began only after %r had ended, and may have had its effect. It was due earlier, but the "
+    "flow was not woken: no worker was free, or the feature level was below 30"
+)
+OVERDUE_MS = 1_000
+
+
+class Races:
+    def __init__(self) -> None:
+        self._earlier_calls: dict[Call, set[Call]] = {}
+        """For each map, the calls that had begun when the first map beside it returned."""
+        self._late_calls: dict[Call, Call] = {}
+        """Each with the map that has just returned before it."""
+        self._overdue: dict[Call, set[Call]] = {}
+        """For each wait that ended long after a timer beside it, the calls begun before that."""
+        self._overdue_calls: dict[Call, Call] = {}
+        """Each with that wait."""
+        self._expiries: set[asyncio.Task[None]] = set()
+
+    def note_return(self, wait: Call, calls: Collection[Call]) -> None:
+        """`calls` are all that have not returned yet."""
+        if wait.is_timed and wait not in self._overdue:
+            return
+        others = {each for each in calls if each is not wait and not each.is_cancelled}
+        self._note_late(self._overdue_calls, others - self._overdue.pop(wait, others), wait)
+        if wait.is_timed:
+            return
+        if not any(each.is_timed for each in others):
+            for each in others:
+                if each.is_wait:
+                    self._earlier_calls.setdefault(each, others)
+        self._note_late(self._late_calls, others - self._earlier_calls.pop(wait, others), wait)
+
+    def note_timeout(self, wait: Call, calls: Collection[Call]) -> None:
+        """The time of this wait has run out, and it is about to return."""
+        if wait.end_ms is not None:
+            begun = set(calls)
+            for each in calls:
+                if (each.end_ms or 0) > wait.end_ms + OVERDUE_MS:
+                    self._overdue.setdefault(each, begun)
+
+    def _note_late(self, winners: dict[Call, Call], late: set[Call], winner: Call) -> None:
+        if late:
+            winners.update(dict.fromkeys(late, winner))
+            self._expiries.add(expiry := asyncio.create_task(self._expire(winners, late)))
+            expiry.add_done_callback(self._expiries.discard)
+
+    async def _expire(self, winners: dict[Call, Call], late: set[Call]) -> None:
+        """A later cancellation has another cause, such as a timeout."""
+        await let_branches_run()
+        for each in late:
+            winners.pop(each, None)
+
+    def refusal(self, abandoned: Collection[Call]) -> Fail | None:
+        """Returns the error if a sleep or signal has lost unfairly. For other calls it warns."""
+        for call in abandoned:
+            if (winner := self._overdue_calls.pop(call, None)) is not None:
+                LOG.warning(OVERDUE_CALL, call.name, winner.name)
+            if (winner := self._late_calls.pop(call, None)) is not None:
+                if call.is_timed:
+                    return Fail(LATE_CALL % (call.name, winner.name))
+                LOG.warning(LATE_CALL, call.name, winner.name)
+        return None

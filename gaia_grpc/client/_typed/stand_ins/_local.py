@@ -1,0 +1,241 @@
+"""Stands in for the cluster in a unit test."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+import math
+from collections import Counter
+from collections.abc import Sequence
+from typing import Any, cast
+
+from gaia.task.v1 import task_pb2
+
+from gaia_grpc.client._handlers._hooks import Hook, await_within
+from gaia_grpc.client._handlers._threads import in_thread
+from gaia_grpc.client._tasks._step_effects import open_effects
+from gaia_grpc.client._typed.waits._children import Children, Wait, group_of
+from gaia_grpc.client.attempts import error_text, error_type_of
+from gaia_grpc.client.held_claim import HeldClaim
+from gaia_grpc.client.jobs import BlockingJob, Fail, Job, _NextRound, _Suspend, current
+from gaia_grpc.common.task_parts import (
+    MAX_STEPS_BYTES,
+    ROUND_MS,
+    WAIT_TYPE,
+    message_key,
+    parse_wait,
+    wait_key,
+)
+from gaia_grpc.errors import InvalidArgumentError
+
+MAX_ROUNDS = 1_000
+
+
+class LocalClaim(HeldClaim):
+    def __init__(self, task: task_pb2.Task, store: dict[str, Any]) -> None:
+        unused = cast(Any, None)
+        super().__init__(
+            unused, task, draw=unused, on_lost=unused, on_extended=unused, on_error=unused
+        )
+        self.store, store["output"] = store, store.get("earlier_output", "")
+
+    def _write(self, data: bytes) -> None:
+        self.store["output"] += data.decode(errors="replace")
+
+    async def extend(self, checkpoint: bytes = b"", kept_bytes: int = 0, **_: Any) -> None:
+        if len(checkpoint) > MAX_STEPS_BYTES:
+            raise InvalidArgumentError("checkpoint would exceed 1 MiB")
+        if checkpoint:
+            self.store["checkpoint"] = checkpoint
+
+
+class LocalChildren(Children):
+    """A child's outcome and end are decided as it starts. The flow sees them once they are due."""
+
+    def __init__(self, claim: LocalClaim) -> None:
+        super().__init__(claim)
+        self._store = store = claim.store
+        self._children: list[task_pb2.Task] = store.setdefault("children", [])
+        self._signals: dict[str, tuple[int, bytes]] = store.get("signals", {})
+        self._sent: dict[str, list[tuple[int, bytes]]] = {
+            name: messages[store.get("read_counts", {}).get(name, 0) :]
+            for name, messages in store.get("messages", {}).items()
+        }
+        """The messages that no earlier round has used up."""
+        self._asked: set[str] = store.setdefault("asked", set())
+        """The mailboxes that any flow of the test has waited for."""
+        self.count = len(self._children) + sum(map(len, self._sent.values()))
+        self._now_ms: int = store.setdefault("now_ms", 0)
+        """Only timers advance this clock, which decides races."""
+        store["seen"] = len(self._children), self._now_ms
+        self._ends: dict[str, tuple[float, int]] = {}
+        """By the loop's clock and by that one. Beside a step in flight, a wait takes its time."""
+        for child in self._children:
+            self._note_end(child)
+
+    async def read(self, changed_since: object = None) -> list[task_pb2.Task]:
+        found = [each if _end_ms(each) <= self._now_ms else _open(each) for each in self._children]
+        for name, messages in self._sent.items():
+            for index, (sent_ms, data) in enumerate(messages):
+                if sent_ms <= self._now_ms:
+                    found.append(_finished_wait(message_key(name, str(index)), sent_ms, data))
+        return found
+
+    async def ended(self, groups: set[str]) -> set[str]:
+        self._known, now_s = None, asyncio.get_running_loop().time()
+        ended = {each for each in groups if self._ends[each][0] <= now_s}
+        self._now_ms = max([self._now_ms, *(self._ends[each][1] for each in ended)])
+        self._store["now_ms"] = self._now_ms
+        return ended
+
+    async def wait_for_end(self, group: str) -> None:
+        due_s, end_ms = self._ends[group]
+        await asyncio.sleep(due_s - asyncio.get_running_loop().time())
+        self._ends[group] = -math.inf, end_ms  # a timer may fire slightly early
+
+    async def start(self, specs: Sequence[task_pb2.NewTask]) -> None:
+        for spec in specs:
+            child = task_pb2.Task(task_type=spec.task_type, idempotency_key=spec.idempotency_key)
+            child.payload = spec.payload
+            child.create_time.FromMilliseconds(self._now_ms)
+            store: dict[str, Any] = {"signals": self._signals, "messages": self._sent}
+            store.update(asked=self._asked, is_child=True)
+            store["now_ms"] = self._now_ms + spec.delay.ToMilliseconds()
+            try:
+                child.result = await run_locally(self.handlers[spec.task_type], spec, store)
+                child.state = task_pb2.TASK_STATE_COMPLETED
+            except Exception as error:
+                child.state, child.retry_count = task_pb2.TASK_STATE_FAILED, 1
+                child.last_error, child.last_error_type = error_text(error), error_type_of(error)
+            child.update_time.FromMilliseconds(store["now_ms"])
+            self._add(child)
+
+    async def start_wait(self, wait: Wait, duration_s: float) -> None:
+        await self.add_wait(wait, duration_s)
+
+    async def add_wait(self, wait: Wait, duration_s: float) -> None:
+        if wait.key in self._ends:
+            return
+        if wait.mailbox:
+            self._asked.add(wait.mailbox)
+        end_ms, result = self._now_ms + round(duration_s * 1000), b""
+        if (sent := self._signal_for(wait)) is not None and sent[0] < end_ms:
+            end_ms, result = max(sent[0], self._now_ms if wait.sleep else 0), sent[1]
+        self._add(child := _finished_wait(wait.key, end_ms, result))
+        child.create_time.FromMilliseconds(self._now_ms)
+        child.available_time.FromMilliseconds(self._now_ms + round(duration_s * 1000))
+
+    def _signal_for(self, wait: Wait) -> tuple[int, bytes] | None:
+        """Returns its time and value. It can't be sent once its wait has timed out."""
+        if wait.mailbox:
+            return next(iter(self._sent.get(wait.mailbox, ())[wait.read_count :]), None)
+        key = wait_key("", wait.signal)
+        if any(each.idempotency_key == key and not each.result for each in self._children):
+            return None
+        return self._signals.get(wait.signal)
+
+    async def count_unread(self) -> int:
+        """All flows of a test get its messages, so this skips those that are for another one."""
+        count = 0
+        for name, messages in self._sent.items():
+            keys = (each.idempotency_key for each in self._children if each.task_type == WAIT_TYPE)
+            counts = [int(at.split("/")[1]) for at in keys if parse_wait(at) == ("mailbox", name)]
+            if counts or not (name in self._asked or self._store.get("is_child")):
+                count += len(messages) - max(counts, default=0)
+        return count
+
+    async def read_flow(self) -> task_pb2.Task:
+        flow = task_pb2.Task(child_count=self.count, unread_messages=await self.count_unread())
+        flow.last_error = self._store.get("last_error", "")
+        return flow
+
+    def _add(self, child: task_pb2.Task) -> None:
+        self._children.append(child)
+        self._note_end(child)
+
+    def _note_end(self, child: task_pb2.Task) -> None:
+        group, end_ms = group_of(child.idempotency_key), _end_ms(child)
+        due_s = asyncio.get_running_loop().time() + (end_ms - self._now_ms) / 1000
+        self._ends[group] = max(self._ends.get(group, (due_s, end_ms)), (due_s, end_ms))
+
+    def cancel(self, group: str) -> None:
+        """Its end is decided. At most it makes the flow run once more."""
+
+
+def _end_ms(child: task_pb2.Task) -> int:
+    return child.update_time.ToMilliseconds()
+
+
+def _open(child: task_pb2.Task) -> task_pb2.Task:
+    return task_pb2.Task(
+        task_type=child.task_type,
+        idempotency_key=child.idempotency_key,
+        payload=child.payload,
+        state=task_pb2.TASK_STATE_SCHEDULED,
+        create_time=child.create_time,
+        available_time=child.available_time,
+    )
+
+
+def _finished_wait(key: str, end_ms: int, result: bytes) -> task_pb2.Task:
+    wait = task_pb2.Task(task_type=WAIT_TYPE, idempotency_key=key, result=result)
+    wait.state = task_pb2.TASK_STATE_COMPLETED
+    wait.update_time.FromMilliseconds(end_ms)
+    return wait
+
+
+def advance_clock(store: dict[str, Any]) -> None:
+    """Skips to the time at which a cluster would wake the flow that has just begun to wait."""
+    (seen_count, seen_ms), ends = store["seen"], dict[str, int]()
+    has_wait = False
+    for index, child in enumerate(store["children"]):
+        if index >= seen_count or _end_ms(child) > seen_ms:
+            group = group_of(child.idempotency_key)
+            ends[group] = max(ends.get(group, 0), _end_ms(child))
+            has_wait |= child.task_type == WAIT_TYPE
+    store["now_ms"] = max(store["now_ms"], (min if has_wait else max)(ends.values(), default=0))
+
+
+def begin_round(store: dict[str, Any], next_round: _NextRound) -> None:
+    """Does what ContinueAsNew does on a cluster. Raises `Fail` if the flow seems never to end."""
+    store["round"] = store.get("round", 0) + 1
+    if store["round"] >= MAX_ROUNDS:
+        raise Fail(f"the flow has not ended within {MAX_ROUNDS:,} rounds; give the test an end")
+    store.setdefault("read_counts", Counter()).update(next_round.read_counts)
+    if not any(next_round.read_counts.values()):
+        store["now_ms"] = max(store["now_ms"], store.get("round_ms", 0) + ROUND_MS)
+    store.update(payload=next_round.payload, round_ms=store["now_ms"], last_error="")
+    store.update(checkpoint=b"", children=[], earlier_output=store["output"])
+
+
+async def run_once(
+    handler: Any, claim: LocalClaim, hooks: Sequence[Hook] = ()
+) -> bytes | _NextRound:
+    """Runs the function until it ends or waits. This sets variables of the caller's context."""
+    is_async = inspect.iscoroutinefunction(handler)
+    current.set(job := (Job if is_async else BlockingJob)(claim))
+    open_effects.set(())
+
+    async def call() -> Any:
+        result = await (handler(job) if is_async else in_thread(handler, job, name="task local"))
+        return await result if inspect.isawaitable(result) else result
+
+    return cast("bytes | _NextRound", await await_within(hooks, job, call))
+
+
+async def run_locally(handler: Any, spec: task_pb2.NewTask, store: dict[str, Any]) -> bytes:
+    """Makes one attempt. As on a cluster, a flow runs again after each wait and round."""
+    while True:
+        task = task_pb2.Task(task_id="local", task_type=spec.task_type, round=store.get("round", 0))
+        task.payload = store.get("payload", spec.payload)
+        task.checkpoint = store.get("checkpoint", b"")
+        try:
+            result = await asyncio.create_task(run_once(handler, LocalClaim(task, store)))
+            if not isinstance(result, _NextRound):
+                return result
+            begin_round(store, result)
+        except _Suspend:
+            advance_clock(store)
+        except BaseException as error:
+            store["last_error"] = error_type_of(error)
+            raise

@@ -1,0 +1,13 @@
+"""Converts arguments, results, and the values and errors of steps, to JSON and back.
+
+_codec.py           JSON by a type annotation
+_annotations.py     reads type annotations
+_changes.py         compares a value with what its receiver would get
+_idempotency.py     makes an idempotency key ignore the order of dicts
+_step_values.py     stores the value of a step
+_stored_handles.py  stores a handle as such a value
+_models.py          stores and restores the pydantic models in it
+_step_errors.py     stores the error of a step
+_error_parts.py     restores its HTTP response, enums and validation problems
+_classes.py         finds a loaded class by its name
+"""

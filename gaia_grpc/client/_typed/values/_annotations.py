@@ -1,0 +1,105 @@
+"""Reads type annotations."""
+
+from __future__ import annotations
+
+import builtins
+import inspect
+from dataclasses import is_dataclass
+from functools import lru_cache, partial
+from itertools import permutations
+from types import FunctionType, SimpleNamespace, UnionType
+from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+
+from pydantic import BaseModel, ImportString
+
+from gaia_grpc.client._typed.values._classes import without_parameters
+
+
+def annotation_of(function: Any, name: str) -> Any:
+    """Resolves one annotation; others may name types that only a type checker imports."""
+    if type(function) is not FunctionType or hasattr(function, "__wrapped__"):
+        function = _innermost(function)
+    if name not in (annotations := getattr(function, "__annotations__", {})):
+        raise NameError("it has none")
+    hint, names = annotations[name], function.__globals__
+    if isinstance(hint, str):
+        hint = names[hint] if hint in names else vars(builtins).get(hint)
+    if isinstance(hint, type):  # every step asks, and `get_type_hints` is slow
+        return hint
+    only = SimpleNamespace(__annotations__={name: annotations[name]})
+    return get_type_hints(only, names, include_extras=True)[name]
+
+
+def _innermost(function: Any) -> Any:
+    while isinstance(function := inspect.unwrap(function), partial):
+        function = function.func
+    return function if inspect.isroutine(function) else type(function).__call__
+
+
+def field_annotations(kind: type) -> dict[str, Any]:
+    if issubclass(kind, BaseModel):
+        return {name: field.rebuild_annotation() for name, field in kind.model_fields.items()}
+    try:
+        return get_type_hints(kind, include_extras=True)
+    except NameError:
+        return inspect.get_annotations(kind)
+
+
+def classes_in(hint: Any) -> list[type]:
+    """Returns `list` and `Essay` for `list[Essay]`."""
+    origins = [get_origin(each) or each for each in _parts(hint)]
+    kinds = [each for each in origins if isinstance(each, type)]
+    return [*kinds, *map(without_parameters, kinds)]
+
+
+def has_generic_model(hint: Any) -> bool:
+    return any(without_parameters(each) is not each for each in classes_in(hint))
+
+
+def are_different_members(hint: Any, sent: type, received: type) -> bool:
+    """Whether the classes belong to different members of a union in the annotation."""
+    only_sent = set(sent.__mro__) - set(received.__mro__) or {sent}
+    return any(
+        only_sent.intersection(one) and set(received.__mro__).intersection(other)
+        for union in _parts(hint)
+        if get_origin(union) in (Union, UnionType)
+        for one, other in permutations(map(classes_in, get_args(union)), 2)
+    )
+
+
+@lru_cache(maxsize=1_024)
+def imports_on_validation(model: type) -> bool:
+    """Whether a field of the model, at any depth, is an `ImportString`."""
+    found: list[Any] = [model]
+    for kind in found:
+        found.extend(_field_classes(kind).difference(found))
+    return ImportString in found
+
+
+@lru_cache(maxsize=1_024)
+def _field_classes(kind: type) -> frozenset[type]:
+    has_fields = issubclass(kind, BaseModel) or is_dataclass(kind)
+    hints = field_annotations(kind).values() if has_fields else ()
+    return frozenset(each for hint in hints for each in classes_in(hint))
+
+
+def _parts(hint: Any) -> list[Any]:
+    """Returns the annotation and those in it, except the fields of models and dataclasses."""
+    found = [hint]
+    for part in found:
+        found.extend(each for each in _direct_parts(part) if each not in found)
+    return found
+
+
+def _direct_parts(hint: Any) -> list[Any]:
+    origin, arguments = get_origin(hint) or hint, list(get_args(hint))
+    if origin is Annotated:
+        return [arguments[0], *map(type, arguments[1:])]
+    if origin is Literal:
+        return [type(each) for each in arguments]
+    if isinstance(origin, type) and issubclass(origin, dict | tuple):  # TypedDict, NamedTuple
+        return [*arguments, *field_annotations(origin).values()]
+    for name in ("__value__", "__supertype__"):  # a type alias, a NewType
+        if hasattr(origin, name):
+            return [*arguments, getattr(origin, name)]
+    return arguments

@@ -1,0 +1,180 @@
+"""Compares a value with what its receiver would get. Reports name fields, but no keys or values."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections import deque
+from collections.abc import Collection, Iterator, Mapping, Set
+from enum import Enum
+from functools import lru_cache
+from typing import Any, NamedTuple
+
+from pydantic import BaseModel
+
+from gaia_grpc.client._typed.values._annotations import are_different_members, field_annotations
+from gaia_grpc.client._typed.values._classes import without_parameters
+
+SCALARS = frozenset({str, int, float, bool, bytes, type(None)})
+_MISSING = object()
+
+
+class _Field(NamedTuple):
+    owner: type | None = None
+    """None stands for the whole value."""
+    name: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.owner.__name__}.{self.name}" if self.owner else "the value"
+
+
+_WHOLE_VALUE = _Field()
+
+
+@lru_cache(maxsize=1_024)
+def _dataclass_fields(kind: type) -> tuple[_Field, ...] | None:
+    if issubclass(kind, BaseModel) or not dataclasses.is_dataclass(kind):
+        return None
+    return tuple(_Field(kind, each.name) for each in dataclasses.fields(kind))
+
+
+class Changes:
+    def __init__(self, sent: Any, received: Any, hint: Any = Any) -> None:
+        self.losses: set[str] = set()
+        self.wrong_member = ""
+        """The loss in which a value arrives as another member of its union."""
+        self.has_other_model = False
+        """Whether a model arrives as another class."""
+        self.has_unset_fields = False
+        """Whether unset fields of a model arrive as set."""
+        self.set_to_none: set[str] = set()
+        """Those of them that would delete something in a partial update."""
+        self.has_ordered_dict = False
+        """Whether the value has a dict with several keys."""
+        self.reordered_dicts: set[str] = set()
+        """The losses in which only the order of keys changes."""
+        self.has_set = False
+        self.has_iterator = False
+        self._hint = hint
+        self._class_changes: set[tuple[_Field, type, type]] = set()
+        self._compare(sent, received, _WHOLE_VALUE)
+
+    def _compare(self, sent: Any, received: Any, field: _Field) -> None:
+        if type(sent) is type(received):
+            if type(sent) in SCALARS and sent == received:
+                return
+        elif received is _MISSING:
+            self.losses.add(f"{field} is lost")
+            return
+        elif isinstance(sent, Iterator) or isinstance(received, Iterator):
+            self.has_iterator = True
+            return  # it can be read only once
+        elif not self._compare_classes(sent, received, field):
+            return
+
+        if (fields := _dataclass_fields(sent.__class__)) is not None:
+            for each in fields:
+                old = getattr(sent, each.name, _MISSING)
+                self._compare(old, getattr(received, each.name, _MISSING), each)
+        elif isinstance(sent, BaseModel):
+            self._compare_models(sent, received)
+        elif isinstance(sent, list | tuple | deque):
+            self._compare_items(sent, received, field)
+        elif isinstance(sent, Mapping):
+            self._compare_dicts(sent, received, field)
+        elif isinstance(sent, Set):
+            self.has_set = True
+            self._compare_items(sent, _in_order_of(sent, received), field)
+        elif not _is_equal(sent, received):
+            self.losses.add(f"{field} changes")
+        elif hasattr(getattr(sent, "tzinfo", None), "key") and sent.tzinfo != received.tzinfo:
+            self.losses.add(f"{field} keeps only the offset of its time zone")
+
+    def _compare_classes(self, sent: Any, received: Any, field: _Field) -> bool:
+        """Returns whether the contents can be compared."""
+        old, new = without_parameters(type(sent)), without_parameters(type(received))
+        if old is new or (old, new) == (int, float):
+            return True
+        if (field, old, new) not in self._class_changes:
+            self._class_changes.add((field, old, new))
+            self.losses.add(loss := f"in {field}, {old.__name__} arrives as {new.__name__}")
+            self.has_other_model |= isinstance(sent, BaseModel)
+            hint = field_annotations(field.owner).get(field.name) if field.owner else self._hint
+            if received is not None and are_different_members(hint, old, new):
+                self.wrong_member = loss
+        return issubclass(old, new) or {old, new} == {list, tuple}
+
+    def _field_names(self, model: BaseModel) -> Collection[str]:
+        return model.__pydantic_fields__
+
+    def _compare_models(self, sent: BaseModel, received: BaseModel) -> None:
+        kind, old, new = type(sent), vars(sent), vars(received)
+        # Only the receiver's class is sure to have the parameters of a generic model.
+        owner = type(received) if isinstance(received, kind) else kind
+        for name in self._field_names(sent):
+            self._compare(old.get(name, _MISSING), new.get(name, _MISSING), _Field(owner, name))
+        if extra := sent.model_extra:
+            self._compare_dicts(extra, received.model_extra or {}, _Field(kind, "model_extra"))
+        for name, value in (sent.__pydantic_private__ or {}).items():
+            if not _is_equal(value, getattr(received, name, _MISSING)):
+                self.losses.add(f"{_Field(kind, name)} is lost")
+        for name in received.model_fields_set - sent.model_fields_set:
+            self.has_unset_fields = True
+            if old.get(name, _MISSING) is None:
+                self.set_to_none.add(f"{_Field(kind, name)} is unset, and arrives set to None")
+
+    def _compare_items(
+        self, sent: Collection[Any], received: Collection[Any], field: _Field
+    ) -> None:
+        kinds = list(map(type, sent))
+        if SCALARS.issuperset(kinds) and sent == received and kinds == list(map(type, received)):
+            return  # much faster for an embedding
+        if len(sent) != len(received):
+            self.losses.add(f"{field} changes its length")
+        for pair in zip(sent, received, strict=False):
+            self._compare(*pair, field)
+
+    def _compare_dicts(
+        self, sent: Mapping[Any, Any], received: Mapping[Any, Any], field: _Field
+    ) -> None:
+        self.has_ordered_dict |= len(sent) > 1
+        if len(sent) < len(received):
+            self.losses.add(f"{field} gets more keys")
+        keys = list(received)
+        if list(sent) != keys:
+            if sent.keys() == received.keys():  # a TypedDict gets the order of its class
+                self.losses.add(loss := f"{field} changes the order of its keys")
+                self.reordered_dicts.add(loss)
+            keys = _in_order_of(sent, received)
+        self._compare_items(list(sent), keys, field)
+        self._compare_items(
+            list(sent.values()), [received.get(key, _MISSING) for key in keys], field
+        )
+
+
+class ExplicitChanges(Changes):
+    """Ignores the fields of a model that the sender has left at their defaults."""
+
+    def _field_names(self, model: BaseModel) -> Collection[str]:
+        return [
+            name
+            for name, field in model.__pydantic_fields__.items()
+            if name in model.model_fields_set or vars(model).get(name) != field.default
+        ]
+
+
+def _in_order_of(sent: Collection[Any], received: Collection[Any]) -> list[Any]:
+    """Returns the counterpart of each sent key: an equal key, or else the next changed one."""
+    equal = {key: key for key in received}
+    changed = (key for key in received if key not in sent)
+    return [equal[key] if key in equal else next(changed, _MISSING) for key in sent]
+
+
+def _is_equal(sent: Any, received: Any) -> bool:
+    kind = type(sent)
+    has_comparison = any("__eq__" in vars(each) or each is Enum for each in kind.__mro__[:-1])
+    if kind is type(received) and not has_comparison:
+        return True
+    try:
+        return bool(sent == received)
+    except (TypeError, ValueError):  # such as an array, whose comparison has no truth value
+        return True

@@ -1,0 +1,248 @@
+"""Plain JSON by a type annotation. Errors name fields but no values, which may be essays."""
+
+from __future__ import annotations
+
+import hashlib
+import inspect
+import json
+import re
+from collections.abc import Callable, Sequence
+from dataclasses import fields as dataclass_fields
+from dataclasses import is_dataclass
+from functools import lru_cache, partial, reduce
+from operator import or_
+from types import UnionType
+from typing import Annotated, Any, TypeVar, get_args, get_origin
+
+import pydantic
+from google.protobuf import json_format
+from google.protobuf.message import Message
+from pydantic_core import to_json
+
+from gaia_grpc.client._typed.values._annotations import annotation_of
+from gaia_grpc.client._typed.values._changes import Changes, ExplicitChanges
+from gaia_grpc.client.attempts import LOG
+from gaia_grpc.client.codecs import JSON
+from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskOutcomeError, UndecodableError
+
+SHORT_FINGERPRINT_DIGITS = 4
+MAX_NAMED_FIELDS = 5
+MAX_REPORTED_LOSSES = 100
+"""For one annotation or function."""
+NOT_FINITE = "the value has a float that is inf or nan, which JSON lacks; use None or a text for it"
+_LOSS_WARNING = "%s does not arrive unchanged: %s"
+_UNSET_WARNING = (
+    "in %s, %s. This matters only if the receiver uses exclude_unset or model_fields_set. "
+    "Pass None explicitly to avoid this warning"
+)
+_CONFIG = pydantic.ConfigDict(ser_json_bytes="base64", val_json_bytes="base64")
+_compact_encoder = partial(
+    json.JSONEncoder, ensure_ascii=False, allow_nan=False, separators=(",", ":")
+)
+_ORDERED = _compact_encoder()
+_SORTING = _compact_encoder(sort_keys=True)
+
+
+class TypedCodec:
+    def __init__(self, hint: Any) -> None:
+        self.hint = hint
+        self.name = inspect.formatannotation(hint)
+        # Only inside another type does the configuration apply to a dataclass.
+        wrapped: Any = tuple.__class_getitem__(_with_protobuf(hint))
+        self._adapter = pydantic.TypeAdapter[tuple[Any]](wrapped, config=_CONFIG)
+
+    def encode(self, value: Any, /) -> bytes:
+        """Reports what would change. Keys are sorted, unless the value has a dict."""
+        plain = self.dump(value)
+        try:  # `to_json` is faster than `json`, but keys compare the bytes that `json` writes
+            changes = Changes(value, self.decode(to_json(plain)), self.hint)
+        except Exception as error:  # only a warning, since the receiver may read plain JSON
+            data = ordered_json(plain)
+            cause = error.message if isinstance(error, UndecodableError) else type(error).__name__
+            without_indexes = re.sub(r"\b\d+(?=[.:])", "*", cause)
+            _warn_once(self.name, {without_indexes})
+            return data
+        data = ordered_json(plain) if changes.has_ordered_dict else _encode(_SORTING, plain)
+        report(changes, self.name)
+        return data
+
+    def dump(self, value: Any, *, exclude_defaults: bool = False, checks_types: bool = True) -> Any:
+        """Returns the value in the types of JSON."""
+        try:
+            return self._adapter.dump_python(
+                (value,), mode="json", by_alias=True, round_trip=True,
+                warnings="error" if checks_types else "none", exclude_defaults=exclude_defaults,
+            )[0]  # fmt: skip
+        except (ValueError, TypeError) as error:
+            fields = ", ".join(re.findall(r"\[field_name='(\w+)'", str(error))[:MAX_NAMED_FIELDS])
+            text = f"a value of type {type(value).__name__} does not fit {self.name}"
+            if failure := _failure_in(value):
+                raise InvalidArgumentError(
+                    f"{text}, since it has the error of a child, which map returns in place of "
+                    f"a result. Raise or replace that error: {failure.message}"
+                ) from None
+            raise InvalidArgumentError(f"{text}; check {fields}" if fields else text) from None
+
+    def decode(self, data: bytes, /) -> Any:
+        try:
+            return self._adapter.validate_json(b"[%b]" % (data or b"null"))[0]
+        except pydantic.ValidationError as error:
+            raise self._undecodable(error) from None
+
+    def validate(self, value: Any) -> Any:
+        """Like `decode`, for parsed JSON with models in it. Models that fit stay as they are."""
+        try:
+            return self._adapter.validate_python((value,), strict=False)[0]
+        except pydantic.ValidationError as error:
+            raise self._undecodable(error) from None
+
+    def _undecodable(self, error: pydantic.ValidationError) -> UndecodableError:
+        return undecodable(self.name, [{**each, "loc": each["loc"][1:]} for each in error.errors()])
+
+    def differences(self, value: Any, data: bytes, *, checks_dict_order: bool) -> list[str]:
+        """Is empty if `data` is this value, as a program with other defaults has encoded it."""
+        try:
+            earlier, now = self.decode(data), self.decode(self.encode(value))
+        except UndecodableError as error:
+            return [error.message]
+        if now != earlier:
+            return sorted(ExplicitChanges(value, earlier).losses)[:MAX_NAMED_FIELDS]
+        if not checks_dict_order:
+            return []
+        return sorted(Changes(now, earlier).reordered_dicts)[:MAX_NAMED_FIELDS]
+
+    def fingerprint(self, value: Any, salt: bytes) -> str:
+        """Equal fingerprints prove equal values. Adding a field with a default changes none.
+
+        It is stored in the keys of children, so every release must compute the same. It begins
+        with the short fingerprint of releases 0.7.0 and 0.8.0, which ignores all order.
+        """
+        plain = self.dump(value, exclude_defaults=True)
+        items = sorted(re.split(rb"[,\[\]]", JSON.encode(plain)))
+        short = hashlib.sha256(salt + b",".join(items)).hexdigest()[:SHORT_FINGERPRINT_DIGITS]
+        return short + hashlib.sha256(salt + ordered_json(plain)).hexdigest()[:16]
+
+
+def _failure_in(value: Any) -> TaskOutcomeError | None:
+    found, seen = [value], set[int]()
+    for part in found:
+        if id(part) in seen:
+            continue
+        seen.add(id(part))
+        if isinstance(part, TaskOutcomeError):
+            return part
+        if isinstance(part, list | tuple | set):
+            found.extend(part)
+        elif isinstance(part, dict):
+            found.extend(part.values())
+        elif is_dataclass(part):
+            found.extend(getattr(part, each.name, None) for each in dataclass_fields(part))
+    return None
+
+
+def ordered_json(plain: Any, default: Callable[[Any], Any] | None = None) -> bytes:
+    """Like `JSON.encode`, but dicts keep their order."""
+    return _encode(_compact_encoder(default=default) if default else _ORDERED, plain)
+
+
+def _encode(encoder: json.JSONEncoder, plain: Any) -> bytes:
+    try:
+        return encoder.encode(plain).encode()
+    except (TypeError, ValueError, RecursionError) as error:
+        if str(error).startswith("Out of range float"):
+            raise InvalidArgumentError(NOT_FINITE) from error
+        raise InvalidArgumentError(f"the value can't be encoded as JSON: {error}") from error
+
+
+def report(changes: Changes, subject: str) -> None:
+    """Refuses another member of a union, and warns about other losses."""
+    if changes.wrong_member:
+        raise InvalidArgumentError(
+            f"{changes.wrong_member}, since the JSON fits both members of the union; make each "
+            'member a class with a field that tells them apart, such as `kind: Literal["a"] = "a"`'
+        )
+    if changes.losses:
+        _warn_once(subject, changes.losses)
+    if changes.set_to_none:
+        _warn_once(subject, changes.set_to_none, _UNSET_WARNING)
+
+
+def _warn_once(subject: str, losses: set[str], text: str = _LOSS_WARNING) -> None:
+    known = _reported_losses(subject)
+    if (new := losses - known) and len(known) < MAX_REPORTED_LOSSES:
+        known.update(new)
+        LOG.warning(text, subject, "; ".join(sorted(new)))
+
+
+@lru_cache(maxsize=1_024)
+def _reported_losses(subject: str) -> set[str]:
+    return set()
+
+
+def undecodable(name: str, errors: Sequence[Any]) -> UndecodableError:
+    problems = "; ".join(map(_describe, errors[:MAX_NAMED_FIELDS]))
+    return UndecodableError(f"the JSON does not fit {name}: {problems}")
+
+
+def _describe(error: Any) -> str:
+    context, field = error.get("ctx", {}), ".".join(map(str, error["loc"]))
+    if isinstance(cause := context.get("error"), _ProtobufError):
+        text = str(cause)
+    else:  # the messages of validators and parsers may quote the value
+        text = error["type"].replace("_", " ") if {"error", "tag"} & {*context} else error["msg"]
+    return f"{field}: {text}" if field else str(text)
+
+
+class _ProtobufError(ValueError):
+    pass
+
+
+def _parse_message(kind: type[Message], plain: Any) -> Message:
+    if not isinstance(plain, dict) and kind.DESCRIPTOR.file.package != "google.protobuf":
+        raise _ProtobufError("Input should be an object")
+    try:
+        return json_format.ParseDict(plain, kind(), ignore_unknown_fields=True)
+    except (json_format.Error, TypeError, ValueError) as error:
+        field = ".".join(re.findall(r"Failed to parse (\w+) field", str(error)))
+        raise _ProtobufError(f"{field or kind.__name__} is invalid") from None
+
+
+def _with_protobuf(hint: Any) -> Any:
+    """Gives each protobuf message in the annotation its JSON mapping."""
+    if isinstance(hint, type) and issubclass(hint, Message):
+        parse = pydantic.PlainValidator(lambda plain: _parse_message(hint, plain))
+        dump = pydantic.PlainSerializer(lambda message: json_format.MessageToDict(message))
+        return Annotated[Any, parse, dump]
+    if (parts := tuple(map(_with_protobuf, get_args(hint)))) == get_args(hint):
+        return hint
+    return reduce(or_, parts) if isinstance(hint, UnionType) else get_origin(hint)[parts]
+
+
+def codec_of(function: Callable[..., Any], name: str) -> TypedCodec:
+    """Returns the codec for a parameter, or for `return`. Raises `ConfigError`."""
+    try:
+        return TypedCodec(annotation_of(function, name))
+    except (NameError, pydantic.PydanticUserError) as error:
+        raise ConfigError(f"{function!r} needs a usable annotation for {name}: {error}") from None
+
+
+def return_codec(function: Callable[..., Any]) -> TypedCodec | None:
+    """Returns the codec for the return annotation, or None if there is no usable one."""
+    try:
+        hint = annotation_of(function, "return")
+    except (NameError, AttributeError, TypeError):
+        return None
+    try:
+        return _cached_codec(hint)
+    except TypeError:  # the annotation is not hashable
+        return _usable_codec(hint)
+
+
+def _usable_codec(hint: Any) -> TypedCodec | None:
+    try:
+        return None if hint is Any or isinstance(hint, TypeVar) else TypedCodec(hint)
+    except (NameError, pydantic.PydanticUserError):
+        return None
+
+
+_cached_codec = lru_cache(maxsize=1_024)(_usable_codec)

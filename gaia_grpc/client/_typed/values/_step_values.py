@@ -1,0 +1,140 @@
+"""Stores the value of a step.
+
+`value` is its JSON, and all that release 0.7.0 reads. If the return annotation alone does not
+restore the value, `models` has the layout of its pydantic models. With `needs_models`, the
+annotation would give other classes, so it can't replace a class that is not loaded. `fits` names an
+annotation against which the restored value need not be validated.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from functools import cached_property
+from typing import Any
+
+from pydantic import BaseModel, ValidationError
+
+from gaia_grpc.client._typed.values._annotations import classes_in, has_generic_model
+from gaia_grpc.client._typed.values._changes import Changes
+from gaia_grpc.client._typed.values._codec import ordered_json, report, return_codec, undecodable
+from gaia_grpc.client._typed.values._models import SDK_METADATA, Models
+from gaia_grpc.client._typed.values._stored_handles import StorableHandle, load_handle, store_handle
+from gaia_grpc.errors import InvalidArgumentError, UndecodableError
+
+
+class StepCodec:
+    """Serves one call of a step. Both methods raise `InvalidArgumentError`."""
+
+    def __init__(self, function: Callable[..., Any], arguments: Iterable[Any] = ()) -> None:
+        """The `arguments` may have the class of the value, as in `extract(Mark)`."""
+        self._function, self._codec = function, return_codec(function)
+        self._hint = self._codec.hint if self._codec else Any
+        self._name = getattr(function, "__qualname__", type(function).__name__)
+        self._arguments = arguments
+        self._checked: tuple[Any, Any] | None = None
+        """The JSON that `store` has read back without models, and its copy, for the next `load`."""
+
+    @cached_property
+    def _models(self) -> Models:
+        return Models([*classes_in(self._hint), *self._arguments])
+
+    def store(self, value: Any) -> dict[str, Any]:
+        """Returns the keys for the step's line."""
+        if isinstance(value, StorableHandle):
+            return store_handle(value)
+        try:
+            entry = {"value": self._codec.dump(value) if self._codec else _plain_json(value)}
+            changes = self._changes(value, entry)
+        except InvalidArgumentError:
+            if not (entry := self._with_models(value, are_needed=True)):
+                raise
+            changes = self._changes(value, entry)
+        else:
+            is_response = isinstance(value, BaseModel) and vars(value).keys() & SDK_METADATA
+            is_incomplete = changes.losses or changes.has_unset_fields or is_response
+            if is_incomplete and not changes.has_iterator:  # which can't be read again
+                entry, changes = self._improve(value, entry, changes)
+        report(changes, f"the result of {self._name}")
+        return entry
+
+    def _improve(
+        self, value: Any, entry: dict[str, Any], changes: Changes
+    ) -> tuple[dict[str, Any], Changes]:
+        """Adds the models, unless more is lost with them, as with some custom serializers."""
+        with suppress(InvalidArgumentError):
+            if other := self._with_models(value, are_needed=False):
+                remaining = self._changes(value, other)
+                if changes.has_other_model:
+                    return {**other, "needs_models": True}, remaining
+                if remaining.losses <= changes.losses:
+                    return other, remaining
+        return entry, changes
+
+    def _with_models(self, value: Any, *, are_needed: bool) -> dict[str, Any]:
+        """Returns an entry with `models`, or an empty one if the value has none."""
+        try:
+            if self._codec:
+                plain = self._codec.dump(value, checks_types=False)
+            else:
+                plain = _plain_json(value, default=_skip_model)
+            plain, layout = self._models.describe(value, plain)
+        except (ValueError, TypeError, RecursionError):
+            return {}
+        if not layout:
+            return {}
+        entry = {"value": plain, "models": layout, "needs_models": are_needed}
+        # pydantic would validate a generic model again, which changes or refuses a response.
+        if self._codec and has_generic_model(self._hint):
+            with suppress(UndecodableError):
+                if not Changes(value, self._restore(ordered_json(plain), layout)).losses:
+                    entry["fits"] = self._codec.name
+        return entry
+
+    def _changes(self, value: Any, entry: dict[str, Any]) -> Changes:
+        try:
+            copy = self.load(entry)
+            self._checked = None if "models" in entry else (entry["value"], copy)
+            return Changes(value, copy, self._hint)
+        except InvalidArgumentError:
+            raise
+        except Exception as error:  # a validator may raise anything
+            raise UndecodableError(f"reading the value raises {type(error).__name__}") from error
+
+    def load(self, entry: dict[str, Any]) -> Any:
+        """Returns a new copy of the stored value."""
+        if "handle" in entry:
+            return load_handle(entry, self._function)
+        checked, self._checked = self._checked, None
+        if checked and checked[0] is entry["value"] and "models" not in entry:
+            return checked[1]
+        data = ordered_json(entry["value"])
+        if "models" in entry:
+            try:
+                value = self._restore(data, entry["models"])
+            except UndecodableError:
+                if entry.get("needs_models") or not self._codec:
+                    raise
+            else:
+                if not self._codec or entry.get("fits") == self._codec.name:
+                    return value
+                with suppress(UndecodableError):  # then the annotation has changed, and it wins
+                    return self._codec.validate(value)
+        return self._codec.decode(data) if self._codec else json.loads(data)
+
+    def _restore(self, data: bytes, layout: dict[str, Any]) -> Any:
+        try:
+            return self._models.restore(json.loads(data), layout)
+        except ValidationError as error:
+            raise undecodable(error.title, error.errors()) from None
+
+
+def _plain_json(value: Any, default: Callable[[Any], None] | None = None) -> Any:
+    """Without an annotation only plain JSON is safe: an object would come back as a dict."""
+    return json.loads(ordered_json(value, default))
+
+
+def _skip_model(value: Any) -> None:
+    if not isinstance(value, BaseModel):
+        raise TypeError(f"{type(value).__name__} is neither JSON nor a pydantic model")

@@ -1,0 +1,7 @@
+"""What a flow waits for: its children, sleeps, signals and messages.
+
+_children.py   starts and cancels the children of a flow, and reads their outcomes
+_mailboxes.py  how far a run has read each mailbox
+_limits.py     warns before a flow reaches a limit
+_timers.py     finds the timers of asyncio around a wait, and I/O beside it
+"""

@@ -1,0 +1,508 @@
+"""Starts and cancels the children of a flow, and reads their outcomes.
+
+A child's idempotency key is NAME/INDEX/FINGERPRINT, so the flow stores nothing about them. If a
+retry takes another path, there may be several children at one position (NAME/INDEX).
+
+Releases 0.7.0 and 0.8.0 wrote short fingerprints, which prove nothing, and 0.7.0 accepts no others.
+So a flow that has such children keeps the short form, and compares payloads.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections import defaultdict
+from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from functools import partial
+from typing import Any, NamedTuple
+
+from gaia.task.v1.task_pb2 import (
+    TASK_STATE_CANCELLED,
+    EnqueueChildTasksRequest,
+    GetTaskRequest,
+    ListTasksRequest,
+    NewTask,
+    Task,
+)
+from google.protobuf.timestamp_pb2 import Timestamp
+
+from gaia_grpc.client._typed.values._changes import Changes
+from gaia_grpc.client._typed.values._codec import SHORT_FINGERPRINT_DIGITS, TypedCodec
+from gaia_grpc.client.attempts import LOG, discard_outcome
+from gaia_grpc.client.calls.pages import pages
+from gaia_grpc.client.held_claim import HeldClaim, _through_outages
+from gaia_grpc.client.jobs import Fail, _Suspend
+from gaia_grpc.client.task_results import FINISHED
+from gaia_grpc.client.tasks import _claim_of
+from gaia_grpc.common.task_parts import (
+    MESSAGE_SUFFIX,
+    PARENT_ENDED,
+    WAIT_TYPE,
+    mailbox_wait_key,
+    wait_key,
+)
+from gaia_grpc.errors import (
+    DomainError,
+    GaiaError,
+    InvalidArgumentError,
+    NotFoundError,
+    ResourceExhaustedError,
+    StaleClaimError,
+    UnimplementedError,
+)
+
+MAX_BATCH_TASKS = 200
+MAX_BATCH_BYTES = 256 << 10
+FULL_QUEUE_DELAY_S = 10.0
+UPGRADE = "once all peers are upgraded to feature level %d, requeue the flow"
+WAIT_SUFFIXES = ("//sleep", "//signal")
+NO_LONGER_FITS = (
+    "the flow %s of task %s no longer fits what it has stored: it skips %s. If its code has "
+    "changed, its results may be wrong; see `patched` and `gaia tasks check`"
+)
+MAX_NAMED = 5
+MESSAGE_IS_DELETED = "a message of the mailbox %s was deleted; requeue the flow with --from-start"
+
+
+class Wait(NamedTuple):
+    """The names in an AddWait."""
+
+    sleep: str = ""
+    signal: str = ""
+    mailbox: str = ""
+    read_count: int = 0
+    wait_index: int = 0
+
+    @property
+    def key(self) -> str:
+        if self.mailbox:
+            return mailbox_wait_key(self.mailbox, self.read_count, self.wait_index)
+        return wait_key(self.sleep, self.signal)
+
+
+class Children:
+    is_dry = False
+    """Whether this is a check of new code, which runs no step and starts no child."""
+
+    def __init__(self, claim: HeldClaim) -> None:
+        self.claim = claim
+        self.handlers: dict[str, object] = {}
+        """Those of the children's types, for a run without a cluster."""
+        self.count = claim.task.child_count
+        """Includes those that this run has started."""
+        self._known: dict[str, dict[int, Task]] | None = None
+        """By position, then by the number of older children."""
+        self._first_read: list[Task] | None = None
+        self._older_counts: dict[str, int] = {}
+        """By key."""
+        self._read_at: Timestamp | None = None
+        """A log time before the last read. Children that have not changed since are known."""
+        self._messages: dict[str, list[Task]] = {}
+        """By mailbox, in their order."""
+        self._has_short_keys = False
+        self._open_keys: defaultdict[str, set[str]] = defaultdict(set)
+        """Those of the children that may be unfinished, by `group_of`."""
+        self._requests: list[asyncio.Task[None]] = []
+        self._reading = asyncio.Lock()
+        self._finished_keys: set[str] = set()
+        self._open_ids: defaultdict[str, dict[str, None]] = defaultdict(dict)
+        """By `group_of`."""
+        self._counts: tuple[int, int] | None = None
+        """Those of all and of open children, at the last `_refresh`."""
+
+    async def outcomes(
+        self,
+        specs: Sequence[NewTask],
+        codec: TypedCodec,
+        arguments: Sequence[Any],
+        replaceable: int,
+    ) -> list[Task] | _Suspend:
+        """Returns the finished children. Otherwise starts the missing ones; the flow must wait.
+
+        Each of the flow's first `replaceable` children is replaced if its argument has changed.
+        """
+        known = await self.read_once()
+        found, missing = list[Task](), list[NewTask]()
+        for spec, argument in zip(specs, arguments, strict=True):
+            candidates = dict(known.get(_position(spec), {}))  # a refresh may add to them
+            child = await self._find(spec, candidates, codec, argument, replaceable)
+            if child is None:
+                self.count += 1
+                if self._has_short_keys and not candidates:
+                    spec.idempotency_key = _short_key(spec)
+            else:
+                spec.idempotency_key = child.idempotency_key
+            if child is None or _is_given_up(child):
+                missing.append(spec)
+            elif child.state in FINISHED:
+                found.append(child)
+        try:
+            for batch in _batches(missing):
+                await self.start(batch)
+        except InvalidArgumentError as error:
+            raise Fail(f"map: {error.message}") from error
+        except ResourceExhaustedError as error:
+            return self._wait_for_room(error)
+        return found if len(found) == len(specs) else _Suspend()
+
+    async def wait(self, wait: Wait, duration_s: float) -> list[Task] | _Suspend:
+        """Returns the finished wait, or the message that has ended it. Otherwise starts it."""
+        await self.read_once()
+        child, sent = self.with_key(key := wait.key), self._signal_of(wait)
+        if child is None:
+            self.count += 1
+        elif child.state not in FINISHED:
+            if sent is None and self._open_keys.get(key) and not self._requests:
+                return _Suspend()  # or each run would cost a write for each open wait
+        elif wait.mailbox and child.result:
+            if sent is None:
+                raise Fail(MESSAGE_IS_DELETED % wait.mailbox)
+            return [sent]
+        elif not _is_given_up(child):
+            return [child]
+        try:
+            await self.start_wait(wait, duration_s)
+        except ResourceExhaustedError as error:
+            return self._wait_for_room(error)
+        except (StaleClaimError, NotFoundError):
+            raise
+        except DomainError as error:
+            is_old = (
+                isinstance(error, UnimplementedError) or error.instance_reason == "FEATURE_LEVEL"
+            )
+            text = f"the wait {wait.sleep or wait.signal or wait.mailbox}: {error.message}"
+            upgrade = UPGRADE % (30 if wait.mailbox else 29)
+            raise Fail(f"{text}; {upgrade}" if is_old else text) from error
+        # A new wait for a message that is there ends at once. An older one may have timed out.
+        return [sent] if wait.mailbox and sent and child is None else _Suspend()
+
+    def message_before(self, wait: Wait, moment: tuple[int, str]) -> Task | None:
+        """Returns the message for this wait if it came by that `moment_of` a finished wait.
+
+        The list that had that wait also had those messages, so every run gets the same answer.
+        """
+        sent, child = self._signal_of(wait), self.with_key(wait.key)
+        if child and child.state in FINISHED and not (child.result or _is_given_up(child)):
+            return None  # it has timed out in a run that took another path
+        return sent if sent and moment_of(sent) <= moment else None
+
+    def note_read(self, wait: Wait, duration_s: float) -> None:
+        """Begins to add the wait for a message that is there, which counts it as read."""
+        if self.with_key(wait.key) is None:
+            self.count += 1
+            self._request(partial(_through_outages, partial(self.add_wait, wait, duration_s)))
+
+    @property
+    def may_have_messages(self) -> bool:
+        return bool(self.count if self._known is None else self._messages)
+
+    async def of_earlier_runs(self) -> list[Task]:
+        """Returns the children as this run first read them, the oldest first."""
+        if self._first_read is None:
+            await self.read_once()
+        return self._first_read or []
+
+    def report_skipped(self, skipped: list[str], *, is_certain: bool) -> None:
+        """Gets what this run has skipped. Unless `is_certain`, unchanged code may do that too."""
+        if is_certain:
+            task, names = self.claim.task, ", ".join(skipped[:MAX_NAMED])
+            LOG.warning(NO_LONGER_FITS, task.task_type, task.task_id, names)
+
+    def report_end(self, patches: Mapping[str, bool], *, has_failed: bool) -> None:
+        """Gets the flow's patches, and whether its function has raised an error, for a check."""
+
+    def _signal_of(self, wait: Wait) -> Task | None:
+        """Returns the message or signal that ends this wait, if it is known to have come."""
+        if wait.mailbox:
+            messages = self._messages.get(wait.mailbox, ())
+            return messages[wait.read_count] if wait.read_count < len(messages) else None
+        sent = self.with_key(wait_key("", wait.signal))
+        return sent if sent and sent.result else None
+
+    def with_key(self, key: str) -> Task | None:
+        candidates = (self._known or {}).get(key.rpartition("/")[0], {}).values()
+        return next((each for each in candidates if each.idempotency_key == key), None)
+
+    async def ended(self, groups: set[str]) -> set[str]:
+        """Returns those of these maps and waits whose children have finished by now."""
+        await self._refresh()
+        keys = {each: self._open_keys.get(each) for each in groups}
+        return {group for group, each in keys.items() if each and each <= self._finished_keys}
+
+    async def wait_for_end(self, group: str) -> None:
+        """Returns once this map or wait has no unfinished child. It watches one at a time."""
+        await self._refresh()
+        while task_id := next(reversed(self._open_ids.get(group, {})), None):
+            tasks = self.claim.client.tasks
+            await _through_outages(partial(tasks._finished, task_id, None, without_payload=True))
+            self._counts = None
+            await self._refresh()
+
+    async def _refresh(self) -> None:
+        """Reads the children that have changed, unless their counts show that none has."""
+        async with self._reading:
+            flow = await self.read_flow()
+            if (counts := (flow.child_count, flow.open_child_count)) == self._counts:
+                return
+            self._counts = counts
+            try:
+                await self._read_changes(flow)
+            except BaseException:
+                self._counts = None
+                raise
+
+    async def _read_changes(self, flow: Task) -> None:
+        """`flow` must be older than this read.
+
+        If a skip of the clock was taken back, all times have moved, and the newest changes seem
+        old. The flow's time shows that until it has caught up again, and then its counts do.
+        """
+        since = self._read_at
+        if since is not None and since.ToMilliseconds() <= flow.update_time.ToMilliseconds():
+            self._remember(await _through_outages(partial(self.read, since)))
+            if not self._is_behind(flow):
+                self._read_at = flow.update_time
+                return
+        self._replace(await _through_outages(self.read), flow)
+
+    def _is_behind(self, flow: Task) -> bool:
+        """Returns whether the flow has counted more children, or more finished ones."""
+        count = len(self._older_counts)
+        finished_count = count - sum(map(len, self._open_ids.values()))
+        return count < flow.child_count or finished_count < flow.child_count - flow.open_child_count
+
+    def _wait_for_room(self, error: ResourceExhaustedError) -> _Suspend:
+        LOG.warning("flow %s waits for room: %r", self.claim.task.task_id, error.message)
+        return _Suspend(FULL_QUEUE_DELAY_S)
+
+    def cancel(self, group: str) -> None:
+        """Begins to cancel the unfinished children of a map or wait."""
+        self._request(partial(self._cancel, group))
+
+    async def _cancel(self, group: str) -> None:
+        task, tasks = self.claim.task, self.claim.client.tasks
+        try:
+            await self.read_once()
+            if keys := sorted(self._open_keys.pop(group, ())):
+                await _through_outages(lambda: tasks.cancel_children(task, keys))
+        except GaiaError as error:
+            text = "flow %s still waits for the cancelled map %r: %r"
+            LOG.warning(text, task.task_id, group, error.message)
+
+    async def discard(self) -> bool:
+        """Gives up all children. Does nothing and returns False if a signal can't be sent again."""
+        await self.wait_for_requests()
+        children = await _through_outages(self.read)
+        for child in children:
+            is_signal = child.task_type == WAIT_TYPE and child.idempotency_key.endswith("//signal")
+            if is_signal and child.state in FINISHED and not _is_given_up(child):
+                return False
+        self.count = len(children)
+        await self.read_once()
+        for group in list(self._open_keys):
+            self.cancel(group)
+        return True
+
+    def _request(self, send: Callable[[], Awaitable[object]]) -> asyncio.Task[None]:
+        """Sends requests in their order, so that no child starts after its cancellation."""
+        previous = self._requests[-1:]
+
+        async def in_order() -> None:
+            if previous:
+                await asyncio.wait(previous)
+            await send()
+
+        self._requests.append(request := asyncio.create_task(in_order()))
+        request.add_done_callback(discard_outcome)
+        request.add_done_callback(self._requests.remove)
+        return request
+
+    async def _add_children(self, keys: list[str], send: Callable[[], Awaitable[object]]) -> None:
+        async def add() -> None:
+            self._open_keys[group_of(keys[0])].update(keys)
+            await _through_outages(send, self.claim, "children")
+            self._counts = None  # a child that continues and finishes leaves them as they were
+
+        await asyncio.shield(self._request(add))
+
+    async def wait_for_requests(self) -> None:
+        if self._requests:
+            await asyncio.wait(self._requests)
+
+    def close(self) -> None:
+        for each in self._requests:
+            each.cancel()
+
+    async def read_once(self) -> dict[str, dict[int, Task]]:
+        async with self._reading:
+            if self._known is None:
+                children = await _through_outages(self.read) if self.count else []
+                self._replace(children, self.claim.task)
+                if self._first_read is None:
+                    self._first_read = children
+                self._has_short_keys = any(map(_has_short_key, children))
+                for each in children:
+                    if each.state not in FINISHED:
+                        self._open_keys[group_of(each.idempotency_key)].add(each.idempotency_key)
+        return self._known or {}
+
+    def _replace(self, children: list[Task], flow: Task) -> None:
+        """These are all children, and `flow` is older than their list."""
+        self._known, self._older_counts, self._messages = {}, {}, {}
+        self._finished_keys, self._open_ids = set(), defaultdict(dict)
+        self._remember(children)
+        self._read_at = flow.update_time
+
+    def _remember(self, children: list[Task]) -> None:
+        """Adds or replaces children. They come in the order of their ids."""
+        known = self._known = self._known or {}
+        for each in children:
+            key, older_counts = each.idempotency_key, self._older_counts
+            if key not in older_counts and is_message(each):
+                self._messages.setdefault(key.partition("/")[0], []).append(each)
+            older_count = older_counts.setdefault(key, len(older_counts))
+            known.setdefault(key.rpartition("/")[0], {})[older_count] = each
+            self._finished_keys.discard(key)
+            if each.state not in FINISHED:
+                self._open_ids[group_of(key)][each.task_id] = None
+                continue
+            if not _is_given_up(each):
+                self._finished_keys.add(key)
+            if (ids := self._open_ids.get(group := group_of(key))) is not None:
+                ids.pop(each.task_id, None)
+                if not ids:
+                    del self._open_ids[group]
+
+    async def _find(
+        self,
+        spec: NewTask,
+        candidates: dict[int, Task],
+        codec: TypedCodec,
+        argument: Any,
+        replaceable: int,
+    ) -> Task | None:
+        """Returns the candidate that has this argument. Raises `Fail`."""
+        for child in candidates.values():
+            if child.idempotency_key == spec.idempotency_key:
+                return child
+        error = None
+        for older_count, child in candidates.items():
+            if child.round and older_count >= replaceable:
+                return child  # it has continued as new, so its first payload is gone
+            if not (changes := await self._differences(child, spec, codec, argument)):
+                return child
+            if older_count >= replaceable:
+                error = _changed_argument(spec, changes)
+        if error is not None:
+            raise error
+        return None
+
+    async def _differences(
+        self, child: Task, spec: NewTask, codec: TypedCodec, argument: Any
+    ) -> list[str]:
+        """A fingerprint also changes with a default or a set's order, so the payload decides."""
+        payload, is_old = await self._payload(child), _has_short_key(child)
+        if payload == spec.payload:
+            return []
+        if payload:  # release 0.7.0 sorted dicts
+            return codec.differences(argument, payload, checks_dict_order=not is_old)
+        if _short_key(child) == _short_key(spec) and (
+            is_old or Changes(argument, argument).has_set
+        ):
+            return []
+        return ["the fingerprint changes, and a full queue has evicted the child's payload"]
+
+    async def _payload(self, child: Task) -> bytes:
+        if child.payload:
+            return child.payload
+        tasks = self.claim.client.tasks  # a list has no payloads
+        return (await _through_outages(lambda: tasks.get(child.task_id))).task.payload
+
+    async def read(self, changed_since: Timestamp | None = None) -> list[Task]:
+        request = ListTasksRequest(
+            parent_task_id=self.claim.task.task_id,
+            with_results=True,
+            page_size=1_000,
+            changed_since=changed_since,
+        )
+        connection = self.claim.client.connection
+        found = pages(connection, lambda peer: peer.tasks.ListTasks, request, "tasks")
+        return [each async for each in found]
+
+    async def start(self, specs: Sequence[NewTask]) -> None:
+        task, call = self.claim.task, self.claim.client.call
+        request = EnqueueChildTasksRequest(**_claim_of(task), tasks=specs)
+        send = partial(call, lambda peer: peer.tasks.EnqueueChildTasks, request)
+        await self._add_children([each.idempotency_key for each in specs], send)
+
+    async def start_wait(self, wait: Wait, duration_s: float) -> None:
+        await self._add_children([wait.key], partial(self.add_wait, wait, duration_s))
+
+    async def add_wait(self, wait: Wait, duration_s: float) -> None:
+        await self.claim.client.tasks.add_wait(self.claim.task, duration_s, **wait._asdict())
+
+    async def count_unread(self) -> int:
+        return (await self.read_flow()).unread_messages
+
+    async def read_flow(self) -> Task:
+        request = GetTaskRequest(task_id=self.claim.task.task_id, without_payload=True)
+        get = partial(self.claim.client.call, lambda peer: peer.tasks.GetTask, request)
+        flow: Task = (await _through_outages(get)).task
+        return flow
+
+
+def group_of(key: str) -> str:
+    """Returns the name of a child's map, or the whole key of a wait."""
+    return key if key.endswith(WAIT_SUFFIXES) else key.rsplit("/", 2)[0]
+
+
+def end_ms_of(child: Task) -> int:
+    """Timers that are due together fire at one log time, so a timeout counts at its due time."""
+    if child.task_type == WAIT_TYPE and not child.result and child.HasField("available_time"):
+        return min(child.available_time.ToMilliseconds(), child.update_time.ToMilliseconds())
+    return child.update_time.ToMilliseconds()
+
+
+def moment_of(wait: Task) -> tuple[int, str]:
+    """Orders the ends of waits. Within a millisecond, only the ids say what came first."""
+    return end_ms_of(wait), wait.task_id
+
+
+def is_message(child: Task) -> bool:
+    return child.task_type == WAIT_TYPE and child.idempotency_key.endswith(MESSAGE_SUFFIX)
+
+
+def _is_given_up(child: Task) -> bool:
+    """Such a child continues when its flow adds it again."""
+    return (child.state, child.last_error_type) == (TASK_STATE_CANCELLED, PARENT_ENDED)
+
+
+def _changed_argument(spec: NewTask, changes: list[str]) -> Fail:
+    return Fail(
+        f"the argument {_position(spec)} of map differs from that of an earlier run: "
+        f"{'; '.join(changes)}. If it has changing data, such as a time or an id from a "
+        "default_factory, first change the code to create the argument in a step. "
+        "Rename this map and requeue the flow: its steps and other maps keep their results",
+        error_type="StepChanged",
+    )
+
+
+def _short_key(task: Task | NewTask) -> str:
+    position, _, fingerprint = task.idempotency_key.rpartition("/")
+    return f"{position}/{fingerprint[:SHORT_FINGERPRINT_DIGITS]}"
+
+
+def _has_short_key(child: Task) -> bool:
+    return child.idempotency_key == _short_key(child)
+
+
+def _position(task: Task | NewTask) -> str:
+    return task.idempotency_key.rpartition("/")[0]
+
+
+def _batches(specs: Sequence[NewTask]) -> Iterator[Sequence[NewTask]]:
+    start = size_bytes = 0
+    for end, spec in enumerate(specs, 1):
+        size_bytes += spec.ByteSize()
+        if end in (start + MAX_BATCH_TASKS, len(specs)) or size_bytes >= MAX_BATCH_BYTES:
+            yield specs[start:end]
+            start, size_bytes = end, 0

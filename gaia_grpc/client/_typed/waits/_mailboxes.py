@@ -1,0 +1,89 @@
+"""How far a run has read each mailbox. A replay reads the same messages again."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import defaultdict
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from gaia.task.v1.task_pb2 import Task
+
+from gaia_grpc.client._typed.waits._children import Children, Wait
+from gaia_grpc.client._typed.waits._limits import is_near, warn_of_limit
+from gaia_grpc.client.attempts import LOG
+from gaia_grpc.common.task_parts import MAX_MAILBOX_BYTES, MAX_MESSAGES
+from gaia_grpc.errors import GaiaError
+
+UNREAD = "flow %s ends without having read %d of its messages"
+LAST_WAIT_S = 0.001
+
+
+@dataclass
+class _Position:
+    read_count: int = 0
+    read_bytes: int = 0
+    warning_index: int | None = None
+    """The `read_count` at which the mailbox was first nearly full."""
+    wait_count: int = 0
+    """Waits for the next message so far."""
+    lock: asyncio.Lock = field(default_factory=asyncio.Lock)
+    """Concurrent readers take turns, so that each message goes to one of them."""
+
+    def advance(self, size_bytes: int) -> None:
+        self.read_count += 1
+        self.read_bytes += size_bytes
+        self.wait_count = 0
+        if self.warning_index is None and (
+            is_near(self.read_count, MAX_MESSAGES) or is_near(self.read_bytes, MAX_MAILBOX_BYTES)
+        ):
+            self.warning_index = self.read_count
+
+
+class MailboxReaders:
+    def __init__(self, children: Children) -> None:
+        self._children = children
+        self._positions: defaultdict[str, _Position] = defaultdict(_Position)
+
+    @property
+    def read_counts(self) -> dict[str, int]:
+        """The number of messages that `next` has returned so far, by mailbox."""
+        return {name: each.read_count for name, each in self._positions.items()}
+
+    async def next(self, mailbox: str, perform: Callable[[Wait], Awaitable[Task]]) -> Task:
+        """Returns the next message, or the wait that has ended without one.
+
+        A message counts as read only once this returns, so a cancelled call loses none.
+        """
+        position = self._positions[mailbox]
+        async with position.lock:
+            wait = Wait("", "", mailbox, position.read_count, position.wait_count)
+            if (wait.read_count, wait.wait_index) == (position.warning_index, 0):
+                self._warn_if_new(wait)
+            position.wait_count += 1
+            found = await perform(wait)
+            if found.result:
+                position.advance(len(found.result))
+            return found
+
+    def _warn_if_new(self, wait: Wait) -> None:
+        """Each replay gets here too, but only one run adds this wait.
+
+        The children are known, since a message was read. An `await` here could end the run.
+        """
+        if self._children.with_key(wait.key) is None:
+            warn_of_limit(self._children.claim.task.task_id, f"its mailbox {wait.mailbox}")
+
+    async def finish(self) -> None:
+        """Tells the cluster of the last read messages, by a wait for the next. Warns of others."""
+        if not self._positions and not self._children.may_have_messages:  # spares a call
+            return
+        waits = [
+            Wait(mailbox=name, read_count=at.read_count) for name, at in self._positions.items()
+        ]
+        with suppress(GaiaError):  # the flow's result matters more
+            for wait in waits:
+                await self._children.start_wait(wait, LAST_WAIT_S)
+            if count := await self._children.count_unread():
+                LOG.warning(UNREAD, self._children.claim.task.task_id, count)
