@@ -3,10 +3,12 @@
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
 from tests.mutants.catalogue import ROOT
+from tests.mutants.mechanical.lines import chosen_lines
 
 RELEASED = """\
 def untouched(values):
@@ -174,6 +176,12 @@ def test_names_whose_sibling_is_missing_unbound_or_of_another_type():
 """
 
 
+def commit_all(folder):
+    git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.org"]
+    for words in (["init"], ["add", "."], ["commit", "--no-gpg-sign", "--message=change"]):
+        subprocess.run([*git, *words], cwd=folder, check=True, capture_output=True)
+
+
 @pytest.fixture
 def mutants(tmp_path):
     """Returns a function that runs the tool in the project, and returns its exit code and lines."""
@@ -181,9 +189,7 @@ def mutants(tmp_path):
     rules.parent.mkdir()
     rules.write_text(RELEASED)
     (tmp_path / "test_rules.py").write_text(TESTS)
-    git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.org"]
-    for words in (["init"], ["add", "."], ["commit", "--no-gpg-sign", "--message=first"]):
-        subprocess.run([*git, *words], cwd=tmp_path, check=True, capture_output=True)
+    commit_all(tmp_path)
     rules.write_text(RELEASED + ADDED)
 
     def run(*arguments):
@@ -201,6 +207,24 @@ def mutants(tmp_path):
         return done.returncode, [" ".join(line.split()) for line in lines]
 
     return run
+
+
+@pytest.mark.parametrize("place", ["shop", "shop/parts"])
+def test_only_the_changed_lines_of_a_moved_file_are_chosen(place, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (parts := Path("shop/parts")).mkdir(parents=True)
+    for name, text in (("rules.py", ADDED), ("same.py", TESTS)):
+        Path("shop", name).write_text(text)
+    commit_all(tmp_path)
+    Path("shop/same.py").rename(parts / "same.py")
+    Path("shop/rules.py").rename(parts / "rules.py").write_text(RELEASED + ADDED)
+    (parts / "new.py").write_text("LIMIT = 1\n")
+    commit_all(tmp_path)
+    assert chosen_lines([Path(place)], "HEAD~") == {
+        parts / "new.py": {1},
+        parts / "rules.py": {1, 2},
+        parts / "same.py": set(),
+    }
 
 
 def test_each_changed_line_is_broken_and_only_a_reliable_failure_kills(mutants, tmp_path):
