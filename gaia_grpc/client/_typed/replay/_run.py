@@ -8,12 +8,13 @@ from contextlib import asynccontextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar, cast
+from typing import Any, NoReturn, TypeVar
 
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._tasks._step_effects import StepEffects, open_effects
 from gaia_grpc.client._tasks._usage import Usage
+from gaia_grpc.client._typed.replay._check_stops import CheckStops, Decode
 from gaia_grpc.client._typed.replay._ending import Ending
 from gaia_grpc.client._typed.replay._fit import Fit
 from gaia_grpc.client._typed.replay._journal import Entry, Journal, Kind
@@ -22,6 +23,7 @@ from gaia_grpc.client._typed.replay._order import Call, Order, SharedPause, runn
 from gaia_grpc.client._typed.replay._races import Races
 from gaia_grpc.client._typed.replay._raised import RaisedErrors, is_from_start
 from gaia_grpc.client._typed.replay._rounds import HAD_PASSED, IS_MISPLACED, RoundEnd
+from gaia_grpc.client._typed.stand_ins._dry_run import DryChildren
 from gaia_grpc.client._typed.values._codec import NOT_FINITE
 from gaia_grpc.client._typed.values._step_errors import load_error, store_error
 from gaia_grpc.client._typed.values._step_values import StepCodec
@@ -33,10 +35,7 @@ from gaia_grpc.client.calls._cleanup import shielded
 from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.client.jobs import Fail, Release, _NextRound, _Suspend
 from gaia_grpc.common.task_parts import MAX_CHILDREN, name_after_retry, parse_wait
-from gaia_grpc.errors import GaiaError, InvalidArgumentError, UndecodableError
-
-if TYPE_CHECKING:
-    from gaia_grpc.client._typed.stand_ins._dry_run import DryChildren
+from gaia_grpc.errors import GaiaError, InvalidArgumentError
 
 T = TypeVar("T")
 
@@ -89,13 +88,17 @@ class Run:
     def __init__(self, claim: HeldClaim, children: Children | None) -> None:
         """Only a flow has `children`."""
         self._claim, self.children = claim, children
-        self._is_dry = children is not None and children.is_dry
         self._journal = Journal(claim)
         self._order = Order(self._journal, None)
         self._ending, self._pause = Ending(), SharedPause()
         self._raised, self._races = RaisedErrors(), Races()
         self._open_waits = OpenWaits(children, self._order, self._ending) if children else None
         self.mailboxes = MailboxReaders(children) if children else None
+        self._check: CheckStops | None = None
+        if self._open_waits is not None and isinstance(children, DryChildren):
+            self._check = CheckStops(
+                children, self._order, self._fit, self._open_waits, self._ending
+            )
         self._names: set[str] = set()
         self._timed_waits: set[str] = set()
         """The names of the sleeps and signals that the function has begun."""
@@ -165,7 +168,7 @@ class Run:
         if not continues:
             self.round_end.warn_if_ignored(self._claim.task.task_id)
             await mailboxes.finish()
-        elif not self._is_dry:
+        elif self._check is None:
             self.round_end.warn(self._claim.task.task_id)
 
     def next_round(self, payload: bytes) -> _NextRound:
@@ -223,7 +226,7 @@ class Run:
         """Returns whether the run got as far as its code can. In a check, an error counts too."""
         if self._open_waits is not None and isinstance(self._ending.reason, _Suspend):
             return not self._open_waits.has_stalled_branch
-        return self._is_dry
+        return self._check is not None
 
     async def _prepare_retry(self, error: BaseException) -> None:
         self._raised.explain(error)
@@ -263,14 +266,14 @@ class Run:
     ) -> Any:
         """`handled` is the error of the `except` or `finally` block that makes the call."""
         async with self._calling(name, STEP_OUTCOMES) as (call, effects):
-            if self._is_dry and self._order.is_unseen(call):
-                await self._stop_dry_branch(call)
+            if self._check:
+                await self._check.stop_at_unseen_step(call)
             await self._take_turn(call)
             if entry := call.entry or self._journal.values.get(name):
                 self._repeat_effects(entry)
                 if entry.kind == Kind.ERROR:
-                    if self._is_dry and await self._is_last_known_place():
-                        await self._stop_dry_branch(call)
+                    if self._check:
+                        await self._check.stop_at_last_step(call)
                     self._raised.copies.append(load_error(entry.content["error"]))
                     raise self._raised.copies[-1]
             else:
@@ -282,8 +285,8 @@ class Run:
             except InvalidArgumentError as error:
                 text = f"step {name!r}: {error.message}; {FROM_START}"
             else:
-                if self._is_dry and await self._is_last_known_place():
-                    await self._stop_dry_branch(call)
+                if self._check:
+                    await self._check.stop_at_last_step(call)
                 return value
             await self._end_run(Fail(text, error_type="StepChanged"), call)
 
@@ -312,7 +315,7 @@ class Run:
         outcomes: Callable[[Children, int], Awaitable[list[task_pb2.Task] | _Suspend]],
         *,
         is_timed: bool,
-        decode: Callable[[bytes], object] | None = None,
+        decode: Decode | None = None,
     ) -> list[task_pb2.Task]:
         """Returns the finished children of this `group_of`, or ends the run until there are such.
 
@@ -343,13 +346,13 @@ class Run:
                     break
                 self._order.withdraw(call)
                 await self._open_waits.wait_or_suspend(call, group, children)
-            if self._is_dry and not await self._fit.has_returned_before(call, children):
-                await self._stop_dry_wait(call, children, decode)
+            if self._check:
+                await self._check.stop_at_unseen_wait(call, children, decode)
             if call.entry is None:
                 self._order.record_wait(call, _end_ms(children))
             await self._take_turn(call)
-            if self._is_dry and await self._is_last_known_place():
-                await self._stop_dry_wait(call, children, decode)
+            if self._check:
+                await self._check.stop_at_last_wait(call, children, decode)
             self._returned_waits += 1
             self._races.note_return(call, self._order.calls)
             if is_timed:
@@ -357,19 +360,6 @@ class Run:
                 if not children[0].result:
                     self._races.note_timeout(call, self._order.calls)
             return children
-
-    async def _stop_dry_wait(
-        self, call: Call, children: list[task_pb2.Task], decode: Callable[[bytes], object] | None
-    ) -> None:
-        """Stops a check at a finished wait. The function must not even get to handle its error."""
-        if decode is not None and children[0].result:
-            try:
-                decode(children[0].result)
-            except UndecodableError as error:
-                if not is_message(children[0]):
-                    await self._end_run(Fail(error.message, error_type="UndecodableError"), call)
-                cast("DryChildren", self.children).doubt = error.message  # the flow may skip it
-        await self._stop_dry_branch(call)
 
     def overtaken_message(self, wait: Wait, duration_s: float) -> task_pb2.Task | None:
         """Returns the message for this wait if it is older than a wait that has returned.
@@ -510,8 +500,8 @@ class Run:
         await self._save(call)  # the step may depend on all that the function has seen
         if (obstacle := self._obstacle()) is not None:
             await self._end_run(obstacle, call)
-        if self._is_dry:
-            await self._stop_dry_branch(call)
+        if self._check:
+            await self._check.stop(call)
         try:
             value = await self._call_in_scope(call, function, effects)
         except Exception as error:
@@ -528,23 +518,6 @@ class Run:
                 text += "; check its function's return annotation"
             await self._end_run(Fail(text, error_type="TypeError"), call)
         return await self._store(call, Kind.VALUE, content, effects)
-
-    async def _is_last_known_place(self) -> bool:
-        """Returns whether the last run may have ended right after the outcome that has its turn.
-
-        A flow that waits has got as far as its waits. Any other may have failed anywhere.
-        """
-        is_waiting = self._claim.task.state == task_pb2.TASK_STATE_BLOCKED
-        return not is_waiting and await self._fit.has_replayed_all()
-
-    async def _stop_dry_branch(self, call: Call) -> None:
-        """Keeps a check out of code that no worker has reached. This never returns.
-
-        As beside a wait that never ends, the other branches replay what they have stored.
-        """
-        self._order.withdraw(call)
-        if self._open_waits is not None:
-            await self._open_waits.wait_or_suspend(call, call.name, _Suspend())
 
     def _obstacle(self) -> Exception | None:
         """Returns why no new step may begin here."""
