@@ -7,6 +7,9 @@ from typing import Any, TypeVar
 
 T = TypeVar("T")
 
+MOVED_MODULES = {"gaia_grpc.client._typed._codec": "gaia_grpc.client._typed.values._codec"}
+"""The present names of our own modules whose classes a journal of 0.11.0 or older may name."""
+
 
 def class_name(kind: type) -> str:
     return f"{kind.__module__}:{kind.__qualname__}"
@@ -32,6 +35,7 @@ def loaded_classes(name: str, base: type[T]) -> list[type[T]]:
     There are several if a function defines the class, and has run more than once.
     """
     module, _, qualified_name = name.partition(":")
+    module = MOVED_MODULES.get(module, module)
     found = _top_level(module, qualified_name)
     if issubclass(type(found), type) and issubclass(found, base):
         return [found]
