@@ -80,14 +80,14 @@ class Resuming:
     # --- the rules of earlier levels
 
     def forget_time_waited(self, flow: Task) -> None:
-        """Only at level 30: the end of a wait resets the age of its flow and of those above."""
+        """Resets the age of a flow whose wait has ended, and of those above. Only at level 30."""
         if CONVERSATION_LEVEL <= self._context.feature_level < LONG_FLOWS_LEVEL:
             for each in (flow, *self._children.ancestors(flow)):
                 if each.state == BLOCKED:
                     self._set_epoch(each, self._age.first_epoch())
 
     def correct_age(self, flow: Task) -> None:
-        """Only at level 31: a blocked flow that resumes keeps its age, without that of the wait."""
+        """Lets a blocked flow resume with its age, without that of the wait. Only at level 31."""
         level = self._context.feature_level
         if not LONG_FLOWS_LEVEL <= level < WOKEN_PLACE_LEVEL or flow.epoch < 0:
             return

@@ -40,7 +40,7 @@ class TaskRounds:
         self._claimed = claimed
 
     def continue_as_new(self, body: task_pb2.ContinueAsNewRequest) -> command_pb2.CommandResult:
-        """Repeating it with the same token changes nothing."""
+        """Ends the claim, and begins the next round. A retry with its token changes nothing."""
         if not _has_continued(self._store.existing(body.task_id), body):
             self._continue(self._claimed(body.task_id, body.claim_token, body.session_id), body)
         return command_pb2.CommandResult(done=command_pb2.Done())
@@ -85,7 +85,7 @@ class TaskRounds:
         return min(max(ROUND_MS - age_ms, 0), ROUND_MS)
 
     def _bytes_to_drop(self, task: Task) -> int:
-        """Leaves half of the limit to the new round.
+        """Returns how much old output must go, to leave half of the limit to the new round.
 
         It cuts only between rounds, since any other place may be within a character or a record.
         """
@@ -96,6 +96,9 @@ class TaskRounds:
 
 
 def _has_continued(task: Task, body: task_pb2.ContinueAsNewRequest) -> bool:
-    """A claim that was only released is stale: its caller must not believe in a new round."""
+    """Returns whether the claim of this request has already ended by beginning a new round.
+
+    A claim that was only released is stale: its caller must not believe in a new round.
+    """
     wanted = (RELEASED, body.session_id, body.claim_token, CONTINUED_TEXT)
     return any((each[0], *each[2:5]) == wanted for each in task.history or ())

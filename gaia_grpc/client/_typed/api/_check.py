@@ -74,7 +74,7 @@ async def check_flows(
     limit: int | None,
     on_progress: Callable[[int], object] | None,
 ) -> FlowCheck:
-    """See `App.check`."""
+    """Replays the unfinished flows with these handlers; see `App.check`."""
     flows = {name: each for name, each in handlers.items() if each.is_free}
     if task_type and task_type not in flows:
         raise ConfigError(f"there is no flow {task_type}; the flows are: {', '.join(flows)}")

@@ -146,7 +146,7 @@ def _is_name(name: object) -> bool:
 async def _wait(
     wait: Wait, duration: Seconds | None, decode: Callable[[bytes], object] | None = None
 ) -> task_pb2.Task:
-    """Returns the finished child, or the message that has ended it."""
+    """Waits for a sleep, signal or message. Returns its finished child, or the message."""
     if (run := current_run.get()) is None:
         raise misuse(WAIT_IS_MISPLACED)
     duration_s = to_seconds(duration)

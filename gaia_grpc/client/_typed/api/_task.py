@@ -293,7 +293,10 @@ class Task(Generic[A, R]):
         return list(map(self._outcome_of, children))
 
     def _check_results(self, name: str, group: str, children: DryChildren) -> None:
-        """Tells a check of stored results that don't decode, since the flow may ignore those."""
+        """Makes a check report the stored results of this map that don't decode.
+
+        The flow itself may ignore them, since `map` returns an error in their place.
+        """
         try:
             for result in children.results_of(group):
                 self._result.decode(result)

@@ -62,7 +62,10 @@ class Ending:
                 return self.waits_for(wait)
 
     def decide(self, reason: Exception) -> None:
-        """The first failure wins. A release leaves work undone, so no wait may replace it."""
+        """Sets the reason for which the run ends, unless it has one.
+
+        A failure replaces a release. A wait does not, since a release leaves work undone.
+        """
         is_released = type(self.reason) is Release
         if self.reason is None or (is_released and not isinstance(reason, _Suspend)):
             self.reason = reason

@@ -90,7 +90,11 @@ class Fit:
     async def _has_waited_for_later_map(
         self, children: Children, earlier: list[task_pb2.Task]
     ) -> bool:
-        """The journal lacks a map that has not returned, and all maps of a flow without steps."""
+        """Returns whether an earlier run has waited for a map that this run has not reached.
+
+        Only the children show that: the journal lacks a map that has not returned, and all maps of
+        a flow without steps.
+        """
         if self._order.has_new_outcome and self._journal.has_steps:
             return False
         ahead = _newer_than({*self.groups.values()}, earlier)
@@ -104,7 +108,10 @@ class Fit:
         return any(each.time.ToMilliseconds() >= starts[0] for each in releases)
 
     async def report_skipped(self, *, is_complete: bool, is_suspended: bool = False) -> None:
-        """`is_complete` says that the function has made all calls that it can make in this run."""
+        """Reports the stored outcomes and the children that this run has skipped.
+
+        `is_complete` says that the function has made all calls that it can make in this run.
+        """
         children = self._children
         if children is None or self._journal.is_foreign:  # its own checkpoint may let it skip
             return
@@ -140,7 +147,7 @@ class Fit:
         return [each for each in newer if each.task_id not in retried_ids]
 
     async def _started_children(self) -> list[task_pb2.Task]:
-        """Returns those that the function has started in earlier runs, the oldest first."""
+        """Returns the children that the function has started in earlier runs, the oldest first."""
         if self._started is None:
             children = await self._children.of_earlier_runs() if self._children else []
             self._started = list(filter(is_awaited, children[self._journal.discarded_children :]))
@@ -176,7 +183,7 @@ def _newer_than(groups: set[str], children: list[task_pb2.Task]) -> list[task_pb
 
 
 def _reads_beyond(child: task_pb2.Task, read_counts: Mapping[str, int]) -> bool:
-    """Returns whether it is a wait for a message, by a run that had read more than these."""
+    """Returns whether the child waits for a message, in a run that had read more than these."""
     key = child.idempotency_key
     if child.task_type != WAIT_TYPE or is_message(child) or parse_wait(key)[0] != "mailbox":
         return False
@@ -185,7 +192,11 @@ def _reads_beyond(child: task_pb2.Task, read_counts: Mapping[str, int]) -> bool:
 
 
 def is_awaited(child: task_pb2.Task) -> bool:
-    """Messages, signals that came early or in an earlier round, and a last read all last 1 ms."""
+    """Returns whether the flow's function has started this child, to wait for it.
+
+    The others all last 1 ms: messages, signals that came early or in an earlier round, and the wait
+    that reports the last read message.
+    """
     if child.task_type != WAIT_TYPE or child.idempotency_key.endswith("//sleep"):
         return True
     return child.available_time.ToMilliseconds() - child.create_time.ToMilliseconds() > 1

@@ -194,7 +194,10 @@ def _interrupted(entries: list[Entry]) -> Iterator[Entry]:
 
 
 def _stored_causes(outer: Entry, scope: list[Entry]) -> list[Entry]:
-    """Workers up to 0.11.0 store no causes. Then only an equal error shows one."""
+    """Returns the failures inside a step that led to its stored error.
+
+    Workers up to 0.11.0 store no causes. Then only an equal error shows one.
+    """
     if names := outer.content.get("caused_by"):
         last_failures = {each.name: each for each in scope if each.kind in FAILURES}
         return [last_failures[name] for name in names if name in last_failures]

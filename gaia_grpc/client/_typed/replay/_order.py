@@ -368,7 +368,7 @@ class Order:
             self._expect_fewer_calls(self._missing_calls())
 
     def _has_another_limit(self, entry: Entry) -> bool:
-        """Returns whether this sleep's loser has begun again, but beside a new sleep.
+        """Returns whether a call that lost against this stored sleep now races a new sleep.
 
         This is a guess. Programs of 0.10.0, whose retries repeated each loser, rely on it.
         """
@@ -382,7 +382,7 @@ class Order:
         )
 
     def _repeat_losers(self) -> None:
-        """Skips the stored sleep, and lets its losers run: the old race decides no new one."""
+        """Skips the stored sleep, and lets the calls that lost against it run again."""
         self._queue.popleft().at_s = None
         while self._queue and (call := self._call_of(self._queue[0])) and call.expects_cancellation:
             self._give_turn(call)

@@ -46,7 +46,11 @@ class RoundEnd:
         return _NextRound(payload, counts)
 
     def note_result(self, result: object, calls: Iterable[Call]) -> None:
-        """Gets the calls that outlive the function. Raises `Fail` if it has ignored the value."""
+        """Checks the function's result, and notes a map that the end of the round would cancel.
+
+        `calls` are those that outlive the function. Raises `Fail` if the function has ignored the
+        value of `continue_as_new`.
+        """
         if self._must_continue and not isinstance(result, _NextRound):
             raise Fail(RETURN_IT)
         maps = (each for each in calls if each.is_wait and not each.is_timed)
@@ -54,7 +58,7 @@ class RoundEnd:
         self._open_map = next(names, None)
 
     def warn_if_ignored(self, task_id: str) -> None:
-        """Call this if the flow ends with a result."""
+        """Warns if a branch has called `continue_as_new`, but the flow ends with a result."""
         if self._is_prepared:
             LOG.warning(BRANCH_CONTINUED, task_id)
 

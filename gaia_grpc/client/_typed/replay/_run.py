@@ -86,7 +86,7 @@ def misuse(text: str) -> Fail:
 
 class Run:
     def __init__(self, claim: HeldClaim, children: Children | None) -> None:
-        """Only a flow has `children`."""
+        """Reads the journal from the claim's checkpoint. Only a flow has `children`."""
         self._claim, self.children = claim, children
         self._journal = Journal(claim)
         self._order = Order(self._journal, None)
@@ -156,7 +156,7 @@ class Run:
     async def _end_flow(
         self, result: object, children: Children, mailboxes: MailboxReaders
     ) -> None:
-        """The function has returned: with the flow's result, or to continue as new."""
+        """Ends the run of a flow whose function has returned its result, or continues as new."""
         self.round_end.note_result(result, self._order.calls)
         self._cancel_abandoned_maps(children)
         self._stop_branches()  # or an open wait would end the run during these calls
@@ -172,7 +172,10 @@ class Run:
             self.round_end.warn(self._claim.task.task_id)
 
     def next_round(self, payload: bytes) -> _NextRound:
-        """It uses up the messages read by now, since the payload can't reflect later ones."""
+        """Returns the value with which the function begins its next round.
+
+        The round uses up only the messages read by now, since the payload can't reflect later ones.
+        """
         if self.mailboxes is None or _scope.get().steps:
             raise Fail(IS_MISPLACED)
         in_main = running_task() is self._ending.main
@@ -264,7 +267,10 @@ class Run:
         function: Callable[[], Awaitable[T]],
         handled: BaseException | None,
     ) -> Any:
-        """`handled` is the error of the `except` or `finally` block that makes the call."""
+        """Returns the step's value or raises its error: the stored one, or that of a new call.
+
+        `handled` is the error of the `except` or `finally` block that makes the call.
+        """
         async with self._calling(name, STEP_OUTCOMES) as (call, effects):
             if self._check:
                 await self._check.stop_at_unseen_step(call)

@@ -208,7 +208,7 @@ class Children:
             LOG.warning(NO_LONGER_FITS, task.task_type, task.task_id, names)
 
     def report_end(self, patches: Mapping[str, bool], *, has_failed: bool) -> None:
-        """Gets the flow's patches, and whether its function has raised an error, for a check."""
+        """Tells a check the flow's patches, and whether its function has raised an error."""
 
     def _signal_of(self, wait: Wait) -> Task | None:
         """Returns the message or signal that ends this wait, if it is known to have come."""

@@ -68,7 +68,7 @@ class MailboxReaders:
             return found
 
     def _warn_if_new(self, wait: Wait) -> None:
-        """Each replay gets here too, but only one run adds this wait.
+        """Warns that the mailbox is nearly full, but only in the run that adds this wait.
 
         The children are known, since a message was read. An `await` here could end the run.
         """
