@@ -1,5 +1,7 @@
 """Runs a task's function, and repeats in each run what the earlier runs have stored.
 
+docs/background/replay.md follows one flow through its runs, and lists the invariants.
+
 _function.py     a task's function as the handler of a worker
 _run.py          one run of that function, with its steps and maps
 _journal.py      stores their outcomes in the checkpoint

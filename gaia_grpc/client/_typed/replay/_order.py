@@ -1,12 +1,8 @@
 """Hands the outcomes of calls to a function in the order of the journal, in every run.
 
 An outcome has its turn when all earlier ones have had theirs, and the function has begun the calls
-that were in flight beside it. New outcomes follow the stored ones.
-
-Changed code, or a retry on another path, may never make a stored call. In sequential code this is
-certain as soon as it waits for another one. A concurrent branch may only be asleep, so it gets the
-time that it took before. The journal then gets the new order, so that this long wait is not
-repeated.
+that were in flight beside it. New outcomes follow the stored ones. docs/background/replay.md has an
+example, and says what happens if the function never makes a stored call.
 """
 
 from __future__ import annotations
