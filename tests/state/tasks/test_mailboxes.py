@@ -3,7 +3,7 @@
 import pytest
 
 from gaia_grpc.common.task_parts import MAX_MAILBOX_BYTES, MAX_SIGNAL_BYTES
-from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL, ROUNDS_LEVEL
 from gaia_grpc.state.tasks import enqueue, signals
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import bulk
@@ -182,6 +182,21 @@ def test_a_flow_with_all_its_children_refuses_a_message_as_full(level, reason, m
     log = MailLog(level=level)
     log.spawn(flow := log.begin(), 2)
     assert [log.post(flow.task_id, each) for each in "aba"] == ["stored", reason, "existing"]
+
+
+@pytest.mark.parametrize("limit", ["MAX_MESSAGES", "MAX_CHILDREN"])
+@pytest.mark.parametrize(
+    ("level", "remedy"),
+    [
+        (ROUNDS_LEVEL - 1, "start a new flow"),
+        (ROUNDS_LEVEL, "let the flow continue as new, or start a new flow"),
+    ],
+)
+def test_the_refusal_names_rounds_only_from_their_level(level, remedy, limit, monkeypatch):
+    monkeypatch.setattr(signals, limit, 0)
+    log = MailLog(level=level)
+    body = {"task_id": log.enqueue("flow"), "mailbox": "chat", "message_id": "a", "value": b"yes"}
+    assert log.refuse(send_signal=body).message.endswith(f"; {remedy}")
 
 
 def test_a_full_queue_refuses_messages():

@@ -291,7 +291,9 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     ERROR_REASON_TASK_FINISHED: _ErrorReason.ValueType  # 139
     """FAILED_PRECONDITION: a finished task accepts no new signal."""
     ERROR_REASON_MAILBOX_FULL: _ErrorReason.ValueType  # 140
-    """RESOURCE_EXHAUSTED: the mailbox has taken 2,000 messages or 4 MiB. A retry does not help."""
+    """RESOURCE_EXHAUSTED: the mailbox has taken 2,000 messages or 4 MiB. A retry helps only after the
+    task has continued as new.
+    """
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -533,7 +535,9 @@ ERROR_REASON_SIGNAL_EXPIRED: ErrorReason.ValueType  # 138
 ERROR_REASON_TASK_FINISHED: ErrorReason.ValueType  # 139
 """FAILED_PRECONDITION: a finished task accepts no new signal."""
 ERROR_REASON_MAILBOX_FULL: ErrorReason.ValueType  # 140
-"""RESOURCE_EXHAUSTED: the mailbox has taken 2,000 messages or 4 MiB. A retry does not help."""
+"""RESOURCE_EXHAUSTED: the mailbox has taken 2,000 messages or 4 MiB. A retry helps only after the
+task has continued as new.
+"""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

@@ -376,7 +376,7 @@ class TaskServiceServicer(object):
         A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
         With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
         the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
-        2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
+        2,000 messages and 4 MiB in each round, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

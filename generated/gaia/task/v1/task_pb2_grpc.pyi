@@ -112,7 +112,7 @@ class TaskServiceStub:
     A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
     With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
     the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
-    2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
+    2,000 messages and 4 MiB in each round, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
     """
     ClaimTasks: _grpc.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
@@ -308,7 +308,7 @@ class TaskServiceAsyncStub(TaskServiceStub):
     A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
     With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
     the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
-    2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
+    2,000 messages and 4 MiB in each round, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
     """
     ClaimTasks: _aio.UnaryUnaryMultiCallable[_task_pb2.ClaimTasksRequest, _task_pb2.ClaimTasksResponse]  # type: ignore[assignment]
     """ClaimTasks takes tasks for a session: highest priority first, then best affinity, then oldest.
@@ -536,7 +536,7 @@ class TaskServiceServicer:
         A late signal fails with FAILED_PRECONDITION (SIGNAL_EXPIRED or TASK_FINISHED).
         With `mailbox`, it appends a message instead: a completed child of the type "gaia wait", with
         the key MAILBOX/MESSAGE_ID//message. The ids of these children give the order. A mailbox takes
-        2,000 messages and 4 MiB, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
+        2,000 messages and 4 MiB in each round, and then fails with RESOURCE_EXHAUSTED (MAILBOX_FULL).
         """
 
     def ClaimTasks(
