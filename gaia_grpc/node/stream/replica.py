@@ -344,7 +344,7 @@ class Replica(Turns):
         except InvariantError as error:
             raise InvariantError(
                 f"{error.message}: start a newer version of GAIA here; if this is the newest, "
-                "restore a backup into a new stream"
+                "keep the stream, and see docs/operators/recovery.md#limits-of-the-repair"
             ) from error
 
 

@@ -61,6 +61,7 @@ async def test_a_command_of_a_newer_version_stops_the_replica_and_says_what_to_d
         error = await cell.logs["n1"].failed
         assert isinstance(error, InvariantError)
         assert "start a newer version" in error.message
+        assert "keep the stream" in error.message
         with pytest.raises(UnavailableError):
             await cell.logs["n1"].propose(enqueue(0), timeout_s=PATIENCE_S)
 
