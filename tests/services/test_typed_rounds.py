@@ -9,11 +9,12 @@ from unittest.mock import AsyncMock
 import pytest
 from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_SCHEDULED
 
-from gaia_grpc.app import App, Mailbox, patched, step
+from gaia_grpc.app import App, Mailbox, patched, sleep, step
 from gaia_grpc.client import Release, Retry, Usage, current_job
 from gaia_grpc.client._tasks._output_writer import MIN_SKIPPED_BYTES
 from gaia_grpc.client._typed.api import _check
-from gaia_grpc.client._typed.waits._children import NO_LONGER_FITS
+from gaia_grpc.client._typed.replay._run import current_run
+from gaia_grpc.client._typed.waits._children import NO_LONGER_FITS, Wait
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.common.task_parts import ROUND_MS
 from gaia_grpc.errors import (
@@ -321,6 +322,41 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
         assert task.state == TASK_STATE_FAILED
         await rig.tasks.requeue(task)
         assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
+
+
+async def test_a_message_that_only_a_stopped_run_has_read_in_a_race_goes_to_the_next_round(
+    rig, monkeypatch
+):
+    """The second run gets a message just after the window has ended, and stores no journal."""
+
+    @rig.app.flow("batches")
+    async def batches(first: list[str] | None) -> list[list[str]]:
+        if first is not None:
+            return [first, [await inbox.next(timeout=DAY_S)]]
+        rig.calls["runs"] += 1
+        if rig.calls["runs"] == 2:
+            await current_run.get().children.start_wait(Wait(mailbox="inbox", read_count=1), DAY_S)
+            raise Release
+        batch = []
+
+        async def collect():
+            while True:
+                batch.append(await inbox.next(timeout=DAY_S))
+
+        collector = asyncio.create_task(collect())
+        await sleep("window", 60)
+        collector.cancel()
+        return batches.continue_as_new(batch)
+
+    monkeypatch.setattr("gaia_grpc.client._worker._reports.RELEASE_PAUSE_S", 0)
+    task = await rig.start(batches, None)
+    async with rig.worker():
+        await blocked(rig, task.task_id)
+    await rig.node.let_pass(60_010)
+    await send(rig, task, "late")
+    async with rig.worker():
+        assert await batches.handle(task.task_id).result(timeout=TIMEOUT_S) == [[], ["late"]]
+    assert rig.calls["runs"] == 3
 
 
 @pytest.mark.parametrize(("work", "end"), [("map", "stop"), ("map", "call"), ("step", "stop")])

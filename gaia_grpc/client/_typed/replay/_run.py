@@ -162,7 +162,7 @@ class Run:
         self._stop_branches()  # or an open wait would end the run during these calls
         await children.wait_for_requests()
         continues = isinstance(result, _NextRound)
-        if continues and await self._fit.was_further(mailboxes.read_counts):
+        if continues and await self._fit.was_further(mailboxes.read_counts, mailboxes.overtaken):
             raise Fail(HAD_PASSED, error_type="StepChanged")
         await self._fit.report_skipped(is_complete=True)
         if not continues:
@@ -431,6 +431,8 @@ class Run:
                         await self._take_turn(call)
                 raise
             scope.names.append(name)
+            if self.mailboxes is not None:
+                self.mailboxes.note_return(name)
         except BaseException as error:
             self._names.discard(name)
             if call.entry is not None:

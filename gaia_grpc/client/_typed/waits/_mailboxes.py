@@ -30,6 +30,8 @@ class _Position:
     """Waits for the next message so far."""
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Concurrent readers take turns, so that each message goes to one of them."""
+    is_overtaken: bool = False
+    """Whether a step, map or other wait has returned during a call of `next`."""
 
     def advance(self, size_bytes: int) -> None:
         self.read_count += 1
@@ -50,6 +52,17 @@ class MailboxReaders:
     def read_counts(self) -> dict[str, int]:
         """The number of messages that `next` has returned so far, by mailbox."""
         return {name: each.read_count for name, each in self._positions.items()}
+
+    @property
+    def overtaken(self) -> set[str]:
+        """The mailboxes of which an earlier run may have read more, in another order."""
+        return {name for name, each in self._positions.items() if each.is_overtaken}
+
+    def note_return(self, call_name: str) -> None:
+        """Notes that this call has returned before the open calls of `next`."""
+        for name, each in self._positions.items():
+            if each.lock.locked() and not call_name.startswith(f"{name}/"):
+                each.is_overtaken = True
 
     async def next(self, mailbox: str, perform: Callable[[Wait], Awaitable[Task]]) -> Task:
         """Returns the next message, or the wait that has ended without one.
