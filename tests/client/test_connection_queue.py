@@ -2,7 +2,9 @@
 
 import asyncio
 import contextvars
+import re
 import threading
+from contextlib import nullcontext
 from types import SimpleNamespace
 
 import pytest
@@ -107,3 +109,50 @@ async def test_an_error_between_two_calls_does_not_end_the_thread(caplog):
     assert await asyncio.wait_for(answer, PATIENCE_S) == 7
     assert thread.is_spoiled
     assert "ZeroDivisionError" in caplog.text
+
+
+async def test_a_database_that_is_full_again_gets_the_whole_wait_again(database):
+    for name in "ab":
+        wait = await database.begin_to_wait(name)
+        database.now_s += REFUSED_WAIT_S - 1
+        await database.refuse_again()
+        database.free = 1
+        await wait
+        database.now_s += 100 * REFUSED_WAIT_S
+    assert database.connected == ["a", "b"]
+
+
+POSTGRES = 'connection to server at "127.0.0.1", port 5432 failed: FATAL:  '
+
+
+@pytest.mark.parametrize(
+    ("arguments", "is_full"),
+    [
+        ([POSTGRES + "sorry, too many clients already\n"], True),
+        ([POSTGRES + 'too many connections for role "school"'], True),
+        ([POSTGRES + "remaining connection slots are reserved for roles with the SUPERUSER"], True),
+        ([POSTGRES + "no more connections allowed (max_client_conn)"], True),
+        ([f"connection failed: Connection refused\n{POSTGRES}sorry, too many clients"], True),
+        (["couldn't get a connection after 30.00 sec"], True),
+        ([1040, "Too many connections"], True),
+        ([1203, "User school already has more than 'max_user_connections' active"], True),
+        ([1226, "User 'school' has exceeded the 'max_user_connections' resource"], True),
+        ([1226, "User 'school' has exceeded the 'max_connections_per_hour' resource"], False),
+        ([1129, "Host '127.0.0.1' is blocked because of many connection errors"], False),
+        ([POSTGRES + "the database system is starting up"], False),
+        (["connection timeout expired"], False),
+        ([24, "Too many open files"], False),
+    ],
+)
+async def test_the_drivers_and_poolers_say_in_many_ways_that_they_are_full(
+    database, arguments, is_full
+):
+    errors = [Exception(*arguments)]
+
+    def connect():
+        if errors:
+            raise errors.pop()
+
+    with nullcontext() if is_full else pytest.raises(Exception, match=re.escape(arguments[-1])):
+        database.queue.connect(connect, has_left=lambda: False)
+    assert database.closed_idle.is_set() == is_full

@@ -12,7 +12,7 @@ from gaia_grpc.cli.workers import choices
 from gaia_grpc.client import Usage
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.grading.corpus import Exercise
-from gaia_grpc.grading.failures import retry_after_s
+from gaia_grpc.grading.failures import Trouble, retry_after_s, status_error
 from gaia_grpc.grading.marks import Marked, Question
 from gaia_grpc.grading.model import Graded, Remedy, hold_trial
 from tests.support.ports import free_port
@@ -98,6 +98,15 @@ async def test_the_example_finds_the_fields_that_a_server_takes(stand_in, server
     assert call.body.get("store", False) is False
 
 
+async def test_a_grader_follows_each_change_of_the_server_behind_its_address(stand_in):
+    grader = stand_in.grader("openai")
+    async with aclosing(grader.provider):
+        for unknown, _ in (*DIALECTS.values(), *reversed(DIALECTS.values())):
+            stand_in.unknown = unknown
+            assert (await grade(grader)).remedy is Remedy.NONE
+            assert (await grade(grader)).mark, unknown
+
+
 async def test_the_options_for_azure_and_for_thinking_reach_the_server(stand_in):
     url = f"{stand_in.url}/openai/deployments/m?api-version=2024-10-21"
     options = {"call_timeout": "2m", "max_tokens": 8_000, "reasoning": "low"}
@@ -144,6 +153,12 @@ async def test_a_trial_goes_on_after_a_refused_text_and_ends_if_all_are_refused(
         ("86400", 3_600),
         ("Thu, 01 Jan 2026 00:00:30 GMT", 30),
         ("Thu, 01 Jan 2026 00:00:30 -0000", 30),
+        ("Thursday, 01-Jan-26 00:00:30 GMT", 30),
+        ("Thu Jan  1 00:00:30 2026", 30),
+        ("Thu, 01 Jan 2026 01:00:30 +0100", 30),
+        ("Fri, 01 Jan 2027 00:00:00 GMT", 3_600),
+        (" 5 ", 5),
+        ("0", None),
         ("Wed, 31 Dec 2025 00:00:00 GMT", None),
         *((nonsense, None) for nonsense in ("", "soon", "-1", "nan", "inf")),
     ],
@@ -151,3 +166,36 @@ async def test_a_trial_goes_on_after_a_refused_text_and_ends_if_all_are_refused(
 def test_retry_after_is_seconds_or_a_date_or_counts_as_none(header, seconds):
     headers = {"retry-after": header, "retry-after-ms": "soon"}
     assert retry_after_s(headers, datetime(2026, 1, 1, tzinfo=UTC)) == seconds
+
+
+@pytest.mark.parametrize("api", APIS)
+async def test_the_headers_of_a_wait_count_in_any_case_and_milliseconds_come_first(stand_in, api):
+    grader = stand_in.grader(api)
+    async with aclosing(grader.provider):
+        for status, headers, seconds in [
+            (429, {"Retry-After": "7"}, 7),
+            (503, {"RETRY-AFTER": "7", "Retry-After-Ms": "6500"}, 6.5),
+            (429, {"retry-after": "7", "retry-after-ms": "0"}, 7),
+            (429, {}, None),
+        ]:
+            stand_in.script = [Says(status=status, headers=headers)]
+            found = await grade(grader)
+            assert (found.remedy, found.after_s) == (Remedy.RETRY, seconds), headers
+
+
+@pytest.mark.parametrize(
+    ("status", "body", "text"),
+    [
+        (429, '{"error": {"code": "billing_not_active"}}', "has no credit left"),
+        (403, '{"error": {"type": "billing_error"}}', "has no credit left"),
+        (400, '{"message": "This organization has been disabled."}', "has disabled the account"),
+        (400, '[{"error": {"message": "API key not valid."}}]', "refuses the key"),
+        (429, '{"error": {"code": "rate_limit_exceeded", "message": "see /billing"}}', None),
+        (429, '[{"error": {"message": "Quota exceeded for requests per minute"}}]', None),
+        (500, '{"message": "the upstream reported insufficient_quota"}', None),
+    ],
+)
+def test_a_refused_account_is_told_from_a_busy_provider(status, body, text):
+    error = status_error(status, {}, body)
+    assert error.trouble is (Trouble.REJECTED if text else Trouble.TRANSIENT)
+    assert error.text.startswith(text or "")

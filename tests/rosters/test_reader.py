@@ -305,3 +305,37 @@ def test_broken_files_of_people_and_terms_get_a_note(tmp_path):
     people, terms = read_export(folder, TODAY_MS).notes
     assert "users.csv has no rows" in people
     assert "academicSessions.csv is empty" in terms
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_one_running_row_keeps_a_class_a_person_and_an_enrollment_in_any_order(tmp_path, order):
+    def table(heading, *rows):
+        return "\n".join([heading, *rows[::order]]) + "\n"
+
+    files = {
+        "classes.csv": table(
+            "sourcedId,status,title", "c-5b,tobedeleted,Maths 4b", "c-5b,active,Maths 5b"
+        ),
+        "users.csv": table(
+            "sourcedId,status,enabledUser",
+            *("u-ana,tobedeleted,true", "u-ana,active,true"),
+            *("u-kim,active,FALSE", "u-kim,active,TRUE", "u-tom,active,FALSE"),
+        ),
+        "enrollments.csv": table(
+            "status,classSourcedId,userSourcedId,role,beginDate,endDate",
+            *("tobedeleted,c-5b,u-ana,student,,", "active,c-5b,u-ana,student,,"),
+            *("active,c-5b,u-ben,student,,2026-01-31", "active,c-5b,u-ben,student,2026-02-01,"),
+            *("active,c-5b,u-cem,student,,2026-01-31", "active,c-5b,u-cem,student,2026-04-01,"),
+            *("active,c-5b,u-kim,teacher,,", "active,c-5b,u-tom,teacher,,"),
+        ),
+    }
+    export = read_export(write(tmp_path / "export", files), TODAY_MS)
+    assert export.rosters == {"c-5b": Roster("c-5b", "Maths 5b", {"u-kim"}, {"u-ana", "u-ben"})}
+
+
+@pytest.mark.parametrize("no_date", ["NULL", "null", "\\N"])
+def test_the_null_of_a_database_is_no_date(tmp_path, no_date):
+    rows = f"classSourcedId,userSourcedId,role,beginDate,endDate\nc,u,student,{no_date},{no_date}\n"
+    files = {"classes.csv": "sourcedId,title\nc,Maths\n", "enrollments.csv": rows}
+    export = read_export(write(tmp_path / "export", files), TODAY_MS)
+    assert (export.rosters["c"].student_ids, export.notes) == ({"u"}, [])

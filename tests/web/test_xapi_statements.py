@@ -213,3 +213,44 @@ def test_no_value_in_one_statement_fails_another(changes, sender):
     assert len(batches) + converted.skipped.total() == len(converted.ids) == 2
     assert batches[-1].metrics[0].metric_type == "correct"
     assert all(0 < metric.value <= 600_000 for each in batches for metric in each.metrics)
+
+
+@pytest.mark.parametrize(
+    ("actor", "student"),
+    [
+        ({"objectType": "Agent", "mbox": "mailto:ana@oak.example"}, "ana@oak.example"),
+        ({"mbox": "ana@oak.example"}, "ana@oak.example"),
+        ({"mbox_sha1sum": "5f" * 20}, "5f" * 20),
+        ({"openid": "https://id.example/ana"}, "https://id.example/ana"),
+        ({"mbox": "", "account": {"name": " ana "}}, "ana"),
+        ({"account": {"name": True}}, None),
+        ({"name": "Ana"}, None),
+        ({"objectType": "Group", "account": {"name": "team-1"}}, None),
+    ],
+)
+def test_the_forms_of_an_actor(actor, student):
+    converted = read(answer(actor=actor, timestamp=None))
+    found = [each.student_id for each in converted.request.batches]
+    assert (found, converted.skipped) == (([student], {}) if student else ([], {"no_student": 1}))
+
+
+@pytest.mark.parametrize(
+    "times",
+    [
+        {"timestamp": "2027-01-15T07:59:30Z"},
+        {"timestamp": "2027-01-15T07:59:30.0000000Z"},
+        {"timestamp": "2027-01-15T13:29:30+05:30"},
+        {"timestamp": "2027-01-14T23:59:30-0800"},
+        {"timestamp": None, "stored": "2027-01-15T07:59:30Z"},
+        {"timestamp": "2027-01-15T07:59:30Z", "stored": "2027-01-15T07:59:59Z"},
+    ],
+    ids=str,
+)
+def test_the_forms_of_a_time(times):
+    assert ages_s(read(answer(**times))) == [30]
+
+
+def test_the_type_of_a_multipart_body_may_have_any_case():
+    sent = [answer()]
+    body = f"--aB\r\n\r\n{json.dumps(sent)}\r\n--aB--".encode()
+    assert parse(body, "Multipart/Mixed; Boundary=aB") == sent

@@ -30,6 +30,19 @@ client_secret_file = "doors.toml"
 """
 KIM = {"email": "kim@oak.example", "email_verified": True}
 DISTRICT = 'require = { district = "d1" }'
+DOMAIN = 'domain = "oak.example"'
+
+
+def make_flow(folder, line="", remote=None):
+    async def current():
+        return ["registered"]
+
+    people = "t-1,Kim,kim@oak.example,kim.o\n17,Tom,,tom\ns-9,Ana,,17"
+    (folder / "names.csv").write_text(f"id,name,email,username\n{people}")
+    (folder / "doors.toml").write_text(FILE + line)
+    config = load_doors(folder / "doors.toml")
+    parts = (None, Names(config.name_files), remote, "secret", SimpleNamespace(current=current))
+    return oidc._Flow(config, config.provider, *parts)
 
 
 @pytest.mark.parametrize(
@@ -51,6 +64,14 @@ DISTRICT = 'require = { district = "d1" }'
         (DISTRICT, KIM | {"district": ["d2", "d1"]}, "t-1"),
         ('require = { tenant = "42" }', KIM | {"tenant": 42}, "t-1"),
         (DISTRICT, KIM, "other_domain"),
+        (DISTRICT, KIM | {"district": "d10"}, "other_domain"),
+        ("", KIM | {"email_verified": "true"}, "t-1"),
+        ("", KIM | {"email_verified": "false"}, "unverified"),
+        ("", KIM | {"email": "Kim@Oak.Example"}, "t-1"),
+        ('claim = "upn"', {"upn": "KIM@oak.example"}, "t-1"),
+        (DOMAIN, KIM | {"hd": "Oak.Example"}, "t-1"),
+        (DOMAIN, KIM | {"hd": "pupils.oak.example"}, "other_domain"),
+        (DOMAIN, KIM, "other_domain"),
     ],
 )
 async def test_who_gets_in(tmp_path, monkeypatch, line, claims, outcome):
@@ -59,16 +80,8 @@ async def test_who_gets_in(tmp_path, monkeypatch, line, claims, outcome):
             raise NotFoundError("on no roster")
         return teacher_id
 
-    async def current():
-        return ["registered"]
-
     monkeypatch.setattr(oidc, "sign_in", sign_in)
-    people = "t-1,Kim,kim@oak.example,kim.o\n17,Tom,,tom\ns-9,Ana,,17"
-    (tmp_path / "names.csv").write_text(f"id,name,email,username\n{people}")
-    (tmp_path / "doors.toml").write_text(FILE + line)
-    config = load_doors(tmp_path / "doors.toml")
-    parts = (None, Names(config.name_files), None, "secret", SimpleNamespace(current=current))
-    flow = oidc._Flow(config, config.provider, *parts)
+    flow = make_flow(tmp_path, line)
     try:
         found = await flow._token(flow._identity(claims), "nonce")
     except RefusalError as error:
