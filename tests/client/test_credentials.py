@@ -71,6 +71,11 @@ async def test_a_program_for_an_open_cluster_takes_the_file_from_the_environment
     assert Client.connect().addresses == ("127.0.0.1:1",)
 
 
+def empty(file):
+    """As a shell does when it begins to write a file."""
+    file.write_text("")
+
+
 async def test_a_new_token_in_the_file_needs_no_restart(
     file: Path, secure: FakePeer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -80,8 +85,16 @@ async def test_a_new_token_in_the_file_needs_no_restart(
         await client.tasks.get("t-1")
         write(file.parent, token="gaia_of_a_file_without_addresses")
         await client.tasks.get("t-1")
+        write(file.parent, addresses=[secure.address], token="gaia_newer")
+        await client.tasks.get("t-1")
+        empty(file)
+        await client.tasks.get("t-1")
+        write(file.parent, addresses=[secure.address], token="gaia_newest")
+        await client.tasks.get("t-1")
     calls = zip(secure.requests, secure.tokens, strict=True)
-    assert [token for (name, _, _), token in calls if name == "GetTask"] == ["Bearer gaia_new"] * 2
+    assert [token for (name, _, _), token in calls if name == "GetTask"] == [
+        f"Bearer gaia_{name}" for name in ("new", "new", "newer", "newer", "newest")
+    ]
 
 
 async def test_no_token_is_sent_without_tls(file: Path) -> None:

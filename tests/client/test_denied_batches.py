@@ -149,15 +149,16 @@ async def test_a_batch_that_may_have_arrived_keeps_its_sequence(
 
 async def test_metrics_wait_for_a_new_credential(peers: Peers, connect: Connect) -> None:
     roster = Roster(*peers)
-    roster.credential = False
     client = await connect(peers[0])
     buffer = client.metrics.buffer(student_id="ana", app_name="math")
-    record(buffer, 250)
-    with pytest.raises(UnavailableError, match="refused"):
-        await buffer.flush(timeout=0.2)
-    roster.credential = True
-    await buffer.flush()
-    assert sorted(roster.metrics()) == sorted([*range(250)])
+    for rounds in (1, 2):
+        roster.credential = False
+        record(buffer, 250)
+        with pytest.raises(UnavailableError, match="refused"):
+            await buffer.flush(timeout=0.2)
+        roster.credential = True
+        await buffer.flush()
+        assert sorted(roster.metrics()) == sorted([*range(250)] * rounds)
 
 
 @pytest.mark.parametrize("is_disk_slow", [False, True])

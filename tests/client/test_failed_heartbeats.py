@@ -1,4 +1,4 @@
-"""A worker's heartbeats during an outage. The clock is simulated."""
+"""A worker's heartbeats during two outages. The clock is simulated."""
 
 import asyncio
 from types import SimpleNamespace
@@ -19,7 +19,7 @@ async def test_a_failed_heartbeat_is_retried_before_the_session_fails(caplog):
 
     async def heartbeat(_, **options):
         sent_s.append(now_s() - began_s)
-        if len(sent_s) <= 2:
+        if len(sent_s) in (1, 2, 5, 6):
             await asyncio.wait([asyncio.Future()], timeout=options["timeout"])
             raise UnavailableError("no route")
         return session_pb2.HeartbeatResponse()
@@ -35,6 +35,6 @@ async def test_a_failed_heartbeat_is_retried_before_the_session_fails(caplog):
     )
     keeper.session = session_pb2.Session()
     with pytest.raises(TimeoutError):
-        await asyncio.wait_for(keeper.keep(), 45)
-    assert sent_s == pytest.approx([10, 21, 32, 42])
-    assert caplog.messages == ["worker tutor can't send heartbeats: no route"]
+        await asyncio.wait_for(keeper.keep(), 85)
+    assert sent_s == pytest.approx([10, 21, 32, 42, 52, 63, 74, 84])
+    assert caplog.messages == ["worker tutor can't send heartbeats: no route"] * 2

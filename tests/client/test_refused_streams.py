@@ -85,6 +85,20 @@ async def test_a_stream_that_has_had_a_message_warns_once_and_continues(peers, c
     assert "a proxy blocks the call" in warning
 
 
+async def test_a_later_refusal_is_warned_of_again(peers, caplog, monkeypatch):
+    monkeypatch.setattr(_reader, "WARNING_INTERVAL_S", 0)
+    serve(peers[0], 1, *[FORBIDDEN] * 4, 2, *[FORBIDDEN] * 4, 3)
+    counts = []
+    async with (
+        lazy_client(peers[0].address) as client,
+        aclosing(client.cluster.watch_status()) as watch,
+    ):
+        for _ in range(3):
+            await anext(watch)
+            counts.append(len(warnings(caplog)))
+    assert 0 == counts[0] < counts[1] < counts[2]
+
+
 async def test_a_new_stream_outlasts_a_short_refusal_silently(peers, connect, caplog):
     serve(peers[0], FORBIDDEN, FORBIDDEN, 1)
     client = await connect(peers[0], timeout=PATIENCE_S, discover_peers=False)

@@ -23,6 +23,7 @@ from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, refuse
 from tests.client.test_buffer import Request, Response, Store, published
 from tests.support.patience import PATIENCE_S
+from tests.support.served_peer import eventually
 
 Peers = tuple[FakePeer, FakePeer]
 APP = Path(__file__).parent / "spooling_app.py"
@@ -403,3 +404,32 @@ def test_an_app_starts_again_on_the_disk_that_it_has_filled(tmp_path: Path) -> N
     assert again.epoch > files.epoch
     assert reserved.exists()
     again.close()
+
+
+async def test_a_spool_takes_metrics_again_after_each_refusal_of_its_disk(
+    peers, connect, tmp_path, monkeypatch
+):
+    def no_space(*_, **__):
+        raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+
+    monkeypatch.setattr(spool_module, "REFUSED_PAUSE_S", 0.02)
+    store = Store(*peers)
+    store.fail_next = 1_000_000  # the note of an acknowledgement would end the refusal too
+    client = await connect(peers[0])
+    spool = await client.metrics.open_spool(tmp_path)
+    buffer = client.metrics.buffer(student_id="s", app_name="a", flush_size=1, spool=spool)
+    was_full, try_again = [], spool._try_again
+    spool._try_again = lambda: (was_full.append(spool.full), try_again())
+    async with asyncio.timeout(PATIENCE_S):
+        for number in (0, 2):
+            with monkeypatch.context() as patch:
+                patch.setattr(SpoolFiles, "append", no_space)
+                assert buffer.record("keypress", number)
+                await eventually(lambda: "No space" in spool.last_error)
+            await eventually(lambda: not spool.full)
+            assert buffer.record("keypress", number + 1)
+            await eventually(lambda: not spool.last_error)
+    store.fail_next = 0
+    await buffer.flush()
+    assert store.metrics() == [0, 1, 2, 3]
+    assert was_full == [True, True]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import ssl
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -44,14 +45,15 @@ async def test_a_renewed_certificate_needs_no_restart_and_a_wrong_one_is_left_al
             while (shown := await shown_certificate(address, PATIENCE_S)) is None:
                 pass
             assert shown == first
-            with structlog.testing.capture_logs() as logs:
-                files[1].write_bytes(make_key())
-                await eventually(lambda: bool(logs))
-            assert logs[0]["event"] == "certificate_refused"
-            assert await shown_certificate(address, PATIENCE_S) == first
-            second = write(tmp_path)
-            while await shown_certificate(address, PATIENCE_S) != second:
-                pass
+            for _ in range(2):
+                with structlog.testing.capture_logs() as logs:
+                    files[1].write_bytes(make_key())
+                    await eventually(partial(bool, logs))
+                assert logs[0]["event"] == "certificate_refused"
+                assert await shown_certificate(address, PATIENCE_S) == shown
+                shown = write(tmp_path)
+                while await shown_certificate(address, PATIENCE_S) != shown:
+                    pass
     finally:
         serving.cancel()
         await asyncio.wait({serving})

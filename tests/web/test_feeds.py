@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping
+from types import SimpleNamespace
 from typing import ClassVar
 
 import pytest
 
-from gaia_grpc.errors import NotFoundError
-from gaia_grpc.web.feeds import Feed, Feeds, Shape
+from gaia_grpc.errors import NotFoundError, UnavailableError
+from gaia_grpc.web import feeds as feeds_module
+from gaia_grpc.web.feeds import LINGER_S, Feed, Feeds, Shape, repeat_sparingly
+from tests.support.virtual_time import in_virtual_time
 
 
 class Numbers(Feed):
@@ -83,3 +86,56 @@ async def test_readers_of_one_subject_share_a_feed() -> None:
     async with feeds.read("5b", Numbers) as new:
         assert new is not first
     await feeds.close()
+
+
+@in_virtual_time
+async def test_a_feed_outlasts_each_reload_and_ends_after_its_last_reader():
+    feeds, found = Feeds(), []
+    for absent_s in (LINGER_S - 1, LINGER_S - 1, LINGER_S + 1, LINGER_S - 1, 0):
+        async with feeds.read("5b", Numbers) as feed:
+            found.append(feed)
+            await asyncio.sleep(2 * LINGER_S)
+        await asyncio.sleep(absent_s)
+    assert [found.index(each) for each in found] == [0, 0, 0, 3, 3]
+    await feeds.close()
+
+
+class Refused(Numbers):
+    async def run(self):
+        raise NotFoundError("no such classroom")
+
+
+@in_virtual_time
+async def test_each_failed_feed_is_replaced_and_its_end_spares_its_successor():
+    feeds = Feeds()
+    for _ in range(2):
+        async with feeds.read("5b", Refused) as failed:
+            with pytest.raises(NotFoundError):
+                await failed.wait_newer(0)
+        async with feeds.read("5b", Numbers) as successor:
+            assert successor is not failed
+            await asyncio.sleep(LINGER_S + 1)
+            async with feeds.read("5b", Numbers) as shared:
+                assert shared is successor
+        await asyncio.sleep(LINGER_S + 1)
+
+
+@in_virtual_time
+async def test_only_the_last_read_sets_the_pause_and_a_failed_one_is_repeated_soon(monkeypatch):
+    now_s = asyncio.get_running_loop().time
+    monkeypatch.setattr(feeds_module, "time", SimpleNamespace(monotonic=now_s))
+    script = [(3, True), (0, True), (30, False), (30, True), (0, True), (30, False), (3, True)]
+    ended_s, pauses_s = now_s(), []
+
+    async def read():
+        nonlocal ended_s
+        pauses_s.append(round(now_s() - ended_s))
+        length_s, succeeds = script.pop(0)
+        await asyncio.sleep(length_s)
+        ended_s = now_s()
+        if not succeeds:
+            raise UnavailableError("no quorum")
+
+    with pytest.raises(IndexError):
+        await repeat_sparingly(5, read)
+    assert pauses_s == [0, 12, 5, 5, 60, 5, 5, 12]

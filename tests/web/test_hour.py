@@ -106,3 +106,20 @@ def test_no_replica_is_right_because_it_comes_first(hashes: str, same: list[bool
     told = {str(place): each.encode() for place, each in enumerate(hashes)}
     status = cluster_pb2.GetStatusResponse(role=cluster_pb2.PEER_ROLE_REPLICA)
     assert list(same_data(dict.fromkeys(told, status), told).values()) == same
+
+
+def test_a_second_failover_has_its_own_events_and_short_silences_do_not_add_up():
+    watch = Watch()
+    for term, (lost, leader, gap_ms) in enumerate([("n1", "n2", 430), ("n2", "n1", 210)] * 2):
+        both = [peer(name, lost, term=term) for name in ("n1", "n2")]
+        for _ in range(LOST_AFTER + 1):
+            watch.look(*both)
+            watch.look(*(each if each.node_id == lost else None for each in both))
+        assert watch.events == []
+        after = [peer(name, leader, term=term + 1) for name in ("n1", "n2")]
+        for _ in range(LOST_AFTER):
+            watch.look(*(None if at.node_id == lost else at for at in after), answers=(gap_ms,))
+        watch.look(*after)
+        found = [(each["kind"], each["node_id"], each.get("gap_ms")) for each in watch.events]
+        assert found == [("leader", leader, gap_ms), ("lost", lost, None), ("back", lost, None)]
+        watch.events.clear()

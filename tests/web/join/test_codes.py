@@ -54,6 +54,9 @@ def test_an_address_has_100_wrong_codes_a_minute_and_all_have_600():
     assert taken(guesses, [f"198.51.100.{each % 250}" for each in range(1_000)]) == 400
     now[0] = 60
     assert taken(guesses, ["192.0.2.1"] * 500) == 100
+    now[0] = 3_600  # a quiet hour earns no more than a minute
+    assert taken(guesses, ["192.0.2.1"] * 500) == 100
+    assert taken(guesses, [f"198.51.100.{each % 250}" for each in range(1_000)]) == 500
 
 
 def test_a_repeated_code_counts_anew_after_a_minute():

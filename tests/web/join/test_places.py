@@ -138,14 +138,17 @@ async def test_places_come_back_after_the_lease_and_after_an_outage(lesson):
 
 
 async def test_a_cluster_that_takes_no_places_is_seldom_asked_and_warned_of_once(lesson):
-    lesson.failure = errors.UnimplementedError("an older peer")
-    async with lesson.page(await lesson.join("Ben"), 1):
-        with capture_logs() as logs:
-            assert await lesson.after(30) == [1, 1]
-        assert [each["event"] for each in logs].count("no_places") == 1
-        lesson.failure = None
-        await lesson.after(1)
-        await lesson.room.until_places(Ben="at 1")
+    ben = await lesson.join("Ben")
+    async with lesson.page(ben, 1):
+        for number in (2, 3):
+            lesson.failure = errors.UnimplementedError("an older peer")
+            await lesson.move(ben, number)
+            with capture_logs() as logs:
+                assert await lesson.after(30) == [1, 1]
+            assert [each["event"] for each in logs].count("no_places") == 1
+            lesson.failure = None
+            await lesson.after(1)
+            await lesson.room.until_places(Ben=f"at {number}")
 
 
 async def test_a_freed_name_is_never_reported_again(lesson):
