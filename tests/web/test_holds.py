@@ -47,8 +47,9 @@ async def test_each_outage_and_each_recovery_is_remembered_only_briefly():
 async def test_two_devices_of_one_student_have_their_own_verdicts():
     door, second = Door(), BEN._replace(hold_key="second device")
     door.failures[BEN.hold_key] = FREED
+    assert [await door.check(BEN), await door.check(second)] == [(NAME_FREED, 1), (None, 1)]
     await door.holds.follow(second, asyncio.sleep(0))
-    assert [await door.check(BEN), await door.check(second)] == [(NAME_FREED, 1), (None, 0)]
+    assert await door.check(BEN) == (NAME_FREED, 0)
 
 
 @in_virtual_time

@@ -18,7 +18,7 @@ from gaia_grpc.web.signin.pages import RefusalError
 from gaia_grpc.web.signin.provider import Answer, Issuer
 from tests.web.signin.test_provider import answering
 
-KEY, OTHER_KEY = (ECKey.generate_key("P-256", auto_kid=True) for _ in range(2))
+KEY, OTHER_KEY = (ECKey.generate_key("P-256", {"kid": name}) for name in ("own", "other"))
 PUBLIC, OTHER = KEY.as_dict(private=False), OTHER_KEY.as_dict(private=False)
 LIS = "http://purl.imsglobal.org/vocab/lis/v2"
 OAK = Platform("oak")
