@@ -63,7 +63,10 @@ class PeerChannels:
         logged = ""
         while self._security is not None:
             await asyncio.sleep(LOOK_INTERVAL_S)
-            if channel.get_state() not in _FAILING:
+            state = channel.get_state()
+            if state is grpc.ChannelConnectivity.READY:
+                logged = ""
+            if state not in _FAILING:
                 failing_since_s = loop.time()
             elif loop.time() - failing_since_s >= PATIENCE_S:
                 reason = await self._security.explain(address, peer_uuid)
