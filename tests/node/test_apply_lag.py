@@ -48,6 +48,20 @@ def test_a_pause_of_the_process_is_no_lag():
     lag.check(6, 60.0)
     lag.check(7, 60.01)
     assert not lag.is_behind
+    for index in range(8, 20):
+        lag.note_leader(index, 60.0 * index)
+        lag.check(index - 1, 60.0 * index + 30)
+        lag.check(index, 60.0 * index + 30.01)
+        assert not lag.is_behind
+
+
+def test_a_flood_of_reports_does_not_hide_the_oldest():
+    lag = ApplyLag()
+    lag.note_loading(is_restoring=False, has_entries=False)
+    for index in range(1, 3_000):
+        lag.note_leader(index, index / 1_000)
+        lag.check(0, index / 1_000)
+    assert lag.is_behind
 
 
 def test_it_is_behind_from_its_start_or_a_snapshot_until_it_has_applied_its_log():

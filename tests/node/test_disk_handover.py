@@ -190,6 +190,19 @@ def test_a_stall_is_judged_by_the_speed_of_the_other_disks(others_ticks, tolerat
     assert watch.cannot_store
 
 
+def test_the_speed_of_the_other_disks_during_one_stall_does_not_excuse_the_next():
+    watch, tolerated_ticks = DiskWatch(stall_ticks=20), []
+    for write, others_ticks in enumerate((0, 12, 0), 1):
+        watch.submitted(write)
+        for tick in range(1_000):
+            watch.tick(awaits_commit=tick < others_ticks)
+            if watch.cannot_store:
+                tolerated_ticks.append(tick)
+                break
+        watch.persisted(write)
+    assert tolerated_ticks == [20, 68, 20]
+
+
 async def test_a_transfer_fails_at_once_if_the_old_leader_wins_again(tmp_path):
     cluster = LocalCluster(tmp_path)
     async with running(cluster):

@@ -1,5 +1,7 @@
 """The memory that a peer may use, as a container or systemd limits it."""
 
+import resource
+
 import pytest
 
 from gaia_grpc.common.memory_plan import MIB, bounds_for, memory_needed
@@ -14,6 +16,10 @@ LIMIT = str(300 * MIB)
         ("0::/", {"memory.max": LIMIT}),
         ("0::/a.slice/gaia", {"a.slice/memory.max": LIMIT, "a.slice/gaia/memory.max": "max"}),
         ("3:cpu:/\n4:memory:/docker/1", {"memory/memory.limit_in_bytes": LIMIT}),
+        ("4:cpuacct,memory:/", {"memory/memory.limit_in_bytes": LIMIT}),
+        ("0::/pod.slice:cri:1", {"pod.slice:cri:1/memory.max": LIMIT}),
+        ("0::/a", {"a/memory.max": LIMIT, "memory.max": str(900 * MIB)}),
+        ("4:memory:/\n0::/", {"memory/memory.limit_in_bytes": str(1 << 63), "memory.max": LIMIT}),
     ],
 )
 def test_the_limit_of_a_control_group_counts(tmp_path, group, files):
@@ -26,6 +32,13 @@ def test_the_limit_of_a_control_group_counts(tmp_path, group, files):
 
 def test_without_control_groups_the_machine_is_the_limit(tmp_path):
     assert memory_limit_bytes(tmp_path) > 300 * MIB
+
+
+@pytest.mark.parametrize("kind", [resource.RLIMIT_DATA, resource.RLIMIT_AS])
+def test_a_soft_limit_of_the_process_counts(tmp_path, monkeypatch, kind):
+    none = resource.RLIM_INFINITY
+    monkeypatch.setattr(resource, "getrlimit", lambda at: (300 * MIB if at == kind else none, none))
+    assert memory_limit_bytes(tmp_path) == 300 * MIB
 
 
 @pytest.mark.parametrize("gib", [1, 2, 8, 1_000])

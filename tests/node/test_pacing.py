@@ -187,3 +187,16 @@ async def test_text_about_a_deleted_student_gets_a_snapshot_after_a_second(
         index = (await cluster.write()).index
         monkeypatch.setattr(StateMachine, "late_text_index", index)
         assert 0.8 < await time_until(lambda: status().snapshot_index >= index) < 1.5
+
+
+@in_virtual_time
+async def test_more_such_text_waits_for_a_pause_but_not_after_a_quiet_time(tmp_path, monkeypatch):
+    monkeypatch.setattr("gaia_grpc.node.snapshots.taking._LATE_TEXT_PAUSE_MS", 3_000)
+    async with virtual_cluster(tmp_path, 1) as cluster:
+        status = cluster.drivers["n1"].status
+        for quiet_s, after_s in ((0, 1), (0, 3), (4, 1)):
+            await pass_time(quiet_s)
+            index = (await cluster.write()).index
+            monkeypatch.setattr(StateMachine, "late_text_index", index)
+            waited_s = await time_until(lambda at=index: status().snapshot_index >= at)
+            assert waited_s == pytest.approx(after_s, abs=0.3)

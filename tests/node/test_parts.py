@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Sequence
+from unittest.mock import Mock
 
 import pytest
 
@@ -14,6 +15,7 @@ from gaia_grpc.node.loop import writer as writer_module
 from gaia_grpc.node.loop.writer import LogWriter
 from gaia_grpc.node.topics import TopicBoard
 from gaia_grpc.raft.types import Entry, Index, WriteBatch
+from tests.support.local_cluster import until
 from tests.support.memory_log import MemoryLog
 from tests.support.patience import PATIENCE_S
 
@@ -223,6 +225,26 @@ async def test_housekeeping_without_space_is_left_for_later() -> None:
     assert log.written == [1, 2]
     assert heard.failed == []
     assert heard.full == []
+
+
+async def test_housekeeping_rests_on_a_full_disk_and_goes_to_its_end_after_the_next_write() -> None:
+    log, steps = Mock(), []
+
+    def maintain() -> None:
+        is_full = log.write.call_count % 2
+        steps.append("full" if is_full else "done")
+        log.needs_maintenance = steps[-2:] != ["done", "done"]
+        if is_full:
+            raise StorageFullError("full")
+
+    log.maintain = maintain
+    writer = Heard().make(log)
+    writer.start()
+    for number, count in enumerate((1, 3, 4, 6), 1):
+        writer.submit(WriteBatch(number, None, ()))
+        await until(lambda count=count: len(steps) >= count)
+    await writer.stop()
+    assert steps == ["full", "done", "done"] * 2
 
 
 async def test_writer_stops_while_the_disk_is_full() -> None:

@@ -562,3 +562,7 @@ def test_a_flood_of_refusals_is_one_line_a_second() -> None:
     now_s += 1.0
     assert lines.take("/a", "OVERLOADED") == 3
     assert lines.take("/a", "OVERLOADED") is None
+    assert lines.take("/a", "RATE_LIMITED") == 0
+    for left_out in (1, 0):
+        now_s += 60.0
+        assert lines.take("/a", "OVERLOADED") == left_out

@@ -50,8 +50,9 @@ def fail_full_sync(monkeypatch, code):
     return synced
 
 
-def test_a_share_of_a_mac_gets_a_plain_fsync(tmp_path, monkeypatch):
-    synced = fail_full_sync(monkeypatch, errno.ENOTSUP)
+@pytest.mark.parametrize("name", ["ENOTSUP", "EOPNOTSUPP", "ENOTTY", "EINVAL"])
+def test_a_share_of_a_mac_gets_a_plain_fsync(tmp_path, monkeypatch, name):
+    synced = fail_full_sync(monkeypatch, getattr(errno, name))
     assert write_backup(path := tmp_path / "b", META, pieces()) == check_backup(path)
     assert path.stat().st_ino in synced
 

@@ -62,3 +62,13 @@ async def test_attempts_that_get_no_further_stop_counting_as_progress():
     assert await sender.attempt(5, TimeoutError()) == (0, False)
     assert await sender.attempt(6, TimeoutError()) == (0, True)
     assert await sender.attempt(0, TimeoutError()) == (0, True), "the receiver rereads its part"
+
+
+@in_virtual_time
+async def test_a_delivery_gives_the_next_snapshot_all_its_attempts():
+    sender = Sender()
+    for offset_bytes in (9, 5, 0):
+        found = [await sender.attempt(offset_bytes, TimeoutError()) for _ in range(9)]
+        advancing = sum(is_advancing for _, is_advancing in found)
+        assert advancing == MAX_FRUITLESS_ATTEMPTS + bool(offset_bytes)
+        await sender.attempt(offset_bytes, None)

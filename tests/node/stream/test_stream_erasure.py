@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from itertools import pairwise
 
 import pytest
 from gaia.command.v1 import command_pb2
@@ -85,6 +86,31 @@ async def test_without_room_for_filler_the_caller_is_told_and_a_backup_has_its_s
         assert sent_bytes(cell) < 10_000
         cell.servers.has_room = True
         await log.take_snapshot(timeout_s=PATIENCE_S)
+
+
+@in_virtual_time
+async def test_failed_erasures_back_off_and_the_next_deletion_begins_with_the_usual_delay(
+    monkeypatch,
+):
+    async def fill_snapshots(size_bytes):
+        times_s.append(asyncio.get_running_loop().time())
+        cell.servers.has_room = len(times_s) == 5
+        await MemoryStream.fill_snapshots(stream, size_bytes)
+
+    monkeypatch.setattr(erasure, "DELAY_S", 0.25)
+    monkeypatch.setattr(erasure, "_MAX_PAUSE_S", 1.0)
+    async with running_cell("n1") as cell:
+        log, stream = cell.logs["n1"], cell.streams["n1"]
+        stream.fill_snapshots = fill_snapshots
+        for _ in range(2):
+            times_s = [asyncio.get_running_loop().time()]
+            await delete(log, "ada")
+            await advance(0.2)
+            index = await delete(log, "ben")  # it does not postpone the first
+            await advance(4)
+            pauses_s = [later - earlier for earlier, later in pairwise(times_s)]
+            assert pauses_s == pytest.approx([0.25, 0.5, 1, 1], abs=0.1)
+            assert cell.servers.first > index
 
 
 @in_virtual_time

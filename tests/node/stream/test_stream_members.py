@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 
 import pytest
 
@@ -14,6 +15,7 @@ from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.support.local_cluster import count_tasks, enqueue, read_setting, until
 from tests.support.patience import PATIENCE_S
 from tests.support.stream_cell import StreamCell, machine_of, running_cell
+from tests.support.virtual_cluster import time_until
 from tests.support.virtual_time import in_virtual_time
 
 OLD = ConsensusConfig(tick_ms=10, max_feature_level=11)
@@ -81,6 +83,17 @@ async def test_the_feature_level_rises_once_every_replica_knows_it() -> None:
         await until(lambda: cell.logs["n1"].status().feature_level == FEATURE_LEVEL)
         with pytest.raises(StartupError, match="start a newer version"):
             await cell.start("n2", consensus=OLD)
+
+
+@in_virtual_time
+async def test_one_replica_raises_the_level_after_each_upgrade() -> None:
+    async with running_cell() as cell:
+        await cell.start("n2", consensus=OLD)
+        await cell.start("n3", consensus=replace(OLD, max_feature_level=20))
+        log = await cell.start("n1")
+        for name, level in (("n2", 20), ("n3", FEATURE_LEVEL)):
+            await cell.stop(name)
+            await time_until(lambda level=level: log.status().feature_level == level)
 
 
 @in_virtual_time

@@ -1,0 +1,139 @@
+"""After a recovery, peers treat the same fault as they did the first time. In virtual time."""
+
+import asyncio
+import errno
+import shutil
+from dataclasses import replace
+from types import SimpleNamespace
+from unittest.mock import Mock
+
+import pytest
+from structlog.testing import capture_logs
+
+from gaia_grpc.node import resources
+from gaia_grpc.node.loop import real_time
+from gaia_grpc.node.snapshots.compacting import Compactor
+from gaia_grpc.raft.effects import RoleName
+from tests.node.test_disk_reports import ELECTION_S, events
+from tests.node.test_real_time import HOUR
+from tests.support.local_cluster import change_setting, engine_of
+from tests.support.memory_transport import MemoryTransport
+from tests.support.virtual_cluster import LIMIT_S, pass_time, time_until, virtual_cluster
+from tests.support.virtual_time import ImmediateDisk, in_virtual_time
+
+
+def fill(cluster, *names):
+    """Fills these disks, and gives all others space."""
+    for name in cluster.names:
+        cluster.disks[name].is_full = name in names
+
+
+@pytest.mark.parametrize(("fault", "within_s"), [("is_full", 0.2), ("hangs", 0.6)])
+@in_virtual_time
+async def test_a_leader_hands_over_at_once_each_time_that_its_disk_fails(tmp_path, fault, within_s):
+    async with virtual_cluster(tmp_path) as cluster:
+        status = cluster.drivers["n1"].status
+        for _ in range(2):
+            setattr(cluster.disks["n1"], fault, True)
+            await cluster.write()
+            assert await time_until(lambda: status().role is not RoleName.LEADER) < within_s
+            setattr(cluster.disks["n1"], fault, False)
+            successor = cluster.drivers[await cluster.leader()]
+            await pass_time(ELECTION_S)
+            await successor.transfer_leadership("n1", timeout_s=LIMIT_S)
+
+
+@in_virtual_time
+async def test_each_outage_is_blamed_on_space_only_if_the_disks_are_full_again(tmp_path):
+    async with virtual_cluster(tmp_path) as cluster:
+        for is_full in (True, False, True):
+            with capture_logs() as lines:
+                fill(cluster, *["n2", "n3"] * is_full)
+                cluster.hang("n2", "n3")
+                writing = asyncio.create_task(cluster.write())
+                await pass_time(3 * ELECTION_S)
+                assert [each.status().out_of_space for each in cluster.drivers.values()] == [
+                    is_full
+                ] * 3
+                fill(cluster)
+                cluster.hang()
+                await writing
+                await pass_time(ELECTION_S)
+            assert len(events(lines, "cluster_out_of_space")) == 3 * is_full
+            assert all(each.status().writable for each in cluster.drivers.values())
+
+
+@in_virtual_time
+async def test_a_member_is_reported_at_each_loss_and_no_more_after_its_removal(tmp_path):
+    async with virtual_cluster(tmp_path) as cluster:
+        leader = cluster.drivers["n1"]
+        await leader.propose(change_setting("alert.peer_lost_after", "1s", "r"), timeout_s=LIMIT_S)
+        lost = engine_of(leader).applier.machine.lost_peers
+        for is_removed in (False, True):
+            await cluster.crash("n3")
+            assert 0.8 < await time_until(lambda: lost() == ("n3",)) < 2
+            await (cluster.remove("n3") if is_removed else cluster.start("n3"))
+            assert await time_until(lambda: not lost()) < 1
+
+
+@in_virtual_time
+async def test_each_older_copy_of_a_data_directory_is_logged_once_and_catches_up(tmp_path):
+    async def restart_after(step, *paths):
+        await cluster.crash("n3")
+        step(*paths)
+        await cluster.start("n3")
+        await cluster.write()
+        await cluster.agree()
+
+    def put_back(copy):
+        cluster.wipe("n3")
+        copy.rename(tmp_path / "n3")
+
+    async with virtual_cluster(tmp_path) as cluster:
+        for _ in range(2):
+            await restart_after(shutil.copytree, tmp_path / "n3", tmp_path / "copy")
+            with capture_logs() as lines:
+                await restart_after(put_back, tmp_path / "copy")
+                await pass_time(ELECTION_S)
+            logged = ["went_back_in_time", "caught_up"]
+            assert events(lines, *logged) == logged
+
+
+@in_virtual_time
+async def test_clocks_that_disagree_are_logged_once_each_time(tmp_path, monkeypatch):
+    async def identify(transport, name, *rest, usual=MemoryTransport.identify):
+        response = await usual(transport, name, *rest)
+        return replace(response, wall_ms=response.wall_ms + leads_ms.get(name, 0))
+
+    leads_ms = {}
+    monkeypatch.setattr(MemoryTransport, "identify", identify)
+    monkeypatch.setattr(real_time, "RETRY_MS", 100)
+    monkeypatch.setattr(real_time, "CHECK_EVERY_MS", 300)
+    async with virtual_cluster(tmp_path) as cluster:
+        for leads_ms in [{"n2": HOUR, "n3": -HOUR}, {}] * 2:
+            with capture_logs() as lines:
+                await pass_time(0.8)
+            assert len(events(lines, "clocks_disagree")) == bool(leads_ms)
+        await cluster.write()
+
+
+@in_virtual_time
+async def test_resources_are_measured_again_after_each_failure(tmp_path, monkeypatch):
+    failure = OSError(errno.EIO, "the disk does not answer")
+    monkeypatch.setattr(resources, "measure", Mock(side_effect=[failure, 1, failure, 2]))
+    meter, seen = resources.ResourceMeter(tmp_path, ImmediateDisk(""), tick_ms=60_000), []
+    with capture_logs() as lines:
+        for _ in range(4):
+            meter.on_tick()
+            await pass_time(1)
+            seen.append(meter.latest)
+    assert (seen, len(events(lines, "not_measured"))) == ([None, 1, 1, 2], 2)
+
+
+def test_the_files_are_cleaned_once_after_each_deletion():
+    writer = Mock()
+    compactor, counts = Compactor(SimpleNamespace(writer=writer), None, 1), []
+    for deletion_index in (0, 7, 7, 9, 7, 9):
+        compactor.clean(deletion_index)
+        counts.append(writer.clean.call_count)
+    assert counts == [0, 1, 1, 2, 2, 2]
