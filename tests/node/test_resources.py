@@ -17,6 +17,12 @@ def test_the_size_includes_all_files(tmp_path: Path) -> None:
     assert found.free_disk_bytes > 0
 
 
+def test_a_file_that_goes_during_the_count_is_left_out(tmp_path, monkeypatch):
+    (tmp_path / "log").write_bytes(b"x" * 5_000)
+    monkeypatch.setattr("os.walk", lambda folder: [(folder, [], ["gone", "log"])])
+    assert measure(tmp_path).data_bytes == 5_000
+
+
 def test_write_times_are_the_median_and_the_longest() -> None:
     assert write_times_ms([]) == (0.0, 0.0)
     assert write_times_ms([9_000_000, 1_000_000, 2_000_000]) == (2.0, 9.0)

@@ -11,11 +11,13 @@ import pytest
 from structlog.testing import capture_logs
 
 from gaia_grpc.node import resources
+from gaia_grpc.node.handover import AutomaticHandover
 from gaia_grpc.node.loop import real_time
+from gaia_grpc.node.routing import Router
 from gaia_grpc.node.snapshots.compacting import Compactor
 from gaia_grpc.raft.effects import RoleName
 from tests.node.test_disk_reports import ELECTION_S, events
-from tests.node.test_real_time import HOUR
+from tests.node.test_real_time import HOUR, hours_skipped
 from tests.support.local_cluster import change_setting, engine_of
 from tests.support.memory_transport import MemoryTransport
 from tests.support.virtual_cluster import LIMIT_S, pass_time, time_until, virtual_cluster
@@ -118,6 +120,19 @@ async def test_clocks_that_disagree_are_logged_once_each_time(tmp_path, monkeypa
 
 
 @in_virtual_time
+async def test_a_weekend_between_two_terms_of_one_leader_is_no_jump_of_its_clock(tmp_path):
+    async with virtual_cluster(tmp_path, 1) as cluster:
+        leader = cluster.drivers["n1"]
+        await cluster.write()
+        await pass_time(0.1)
+        engine_of(leader).step_down()
+        await pass_time(0.1)
+        cluster.clock.shift_ms += 72 * HOUR
+        assert await hours_skipped(leader, cluster.clock) == 72
+        assert [each.reported for each in leader.status().clock.held_skips] == [False]
+
+
+@in_virtual_time
 async def test_resources_are_measured_again_after_each_failure(tmp_path, monkeypatch):
     failure = OSError(errno.EIO, "the disk does not answer")
     monkeypatch.setattr(resources, "measure", Mock(side_effect=[failure, 1, failure, 2]))
@@ -137,3 +152,33 @@ def test_the_files_are_cleaned_once_after_each_deletion():
         compactor.clean(deletion_index)
         counts.append(writer.clean.call_count)
     assert counts == [0, 1, 1, 2, 2, 2]
+
+
+def test_a_leader_that_kept_its_office_through_one_stall_tries_to_hand_over_in_the_next():
+    core = Mock(role=RoleName.LEADER, commit_index=9, durable_index=8)
+    engine = Mock(core=core, **{"disk.commit_wait_ticks": 0, "applier.restoring": False})
+    handover = AutomaticHandover(engine, Mock(), lambda: "n2", Mock(), patience_ticks=10)
+    for count in (1, 2):
+        for engine.disk.cannot_store in [True] * 30 + [False]:
+            handover.on_tick()
+        assert (engine.transfer.call_count, engine.step_down.call_count) == (count, 0)
+
+
+@in_virtual_time
+async def test_a_full_disk_is_not_blamed_once_its_peer_is_out_of_reach(tmp_path):
+    async with virtual_cluster(tmp_path) as cluster:
+        fill(cluster, "n2", "n3")
+        writing = asyncio.create_task(cluster.write())
+        status = cluster.drivers["n1"].status
+        await time_until(lambda: status().out_of_space)
+        cluster.isolate("n1")
+        await time_until(lambda: not status().out_of_space)
+        writing.cancel()
+
+
+async def test_a_leader_that_is_elected_again_counts_as_a_change():
+    router, counts = Router(Mock(), Mock(), Mock(), "status", Mock()), []
+    for leader, term in (("n1", 1), ("", 1), ("n1", 1), ("", 2), ("n1", 2)):
+        router.leader_changed(leader, term)
+        counts.append(router.leaders)
+    assert counts == [1, 1, 1, 1, 2]

@@ -152,7 +152,7 @@ def test_the_school_has_records_of_every_state(school):
 @pytest.mark.uncounted
 @pytest.mark.parametrize("name", BY_NAME)
 def test_a_change_takes_no_work_away_and_a_restarted_peer_goes_on_alike(school, name):
-    """The restarted peer has read all settings anew, so it shows each one that the other missed."""
+    """The restarted peer has nothing from the old value, such as a timer or a cached limit."""
     for value in bounds(name):
         log = school()
         before = unfinished_work(log)

@@ -103,6 +103,15 @@ def test_a_lesson_has_the_same_times_and_figures_in_any_order_of_its_batches():
         assert (ana.start_ms, ana.end_ms) == (lesson.start_ms, lesson.start_ms + 7 * MINUTE)
 
 
+def test_a_batch_that_was_overtaken_does_not_shorten_the_running_lesson():
+    log = Lesson()
+    work(log, "correct")
+    log.advance(2 * MINUTE)
+    for ago_ms in (0, MINUTE):
+        work(log, "correct", ago_ms=ago_ms)
+    assert [each.end_ms for each in lessons(log)] == [log.now_ms]
+
+
 @pytest.mark.parametrize("batches", [[(0,), (3,)], [(3,), (0,)], [(3, 0)], [(0, 3)]])
 def test_a_request_for_help_ends_15_minutes_after_the_newest_in_any_order(batches):
     log = lesson_of("t1")

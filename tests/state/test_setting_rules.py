@@ -5,7 +5,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia.task.v1 import task_pb2
 
 from tests.state.alerts.answering import act, change_setting
-from tests.state.alerts.test_life import FIVE, keep_failing, lesson_of
+from tests.state.alerts.test_life import FIVE, lesson_of
 from tests.state.alerts.test_operational import dead_letter, troubles
 from tests.state.answers.quiz import PATIENT, Quiz
 from tests.state.lessons.test_lessons import DAY, HOUR, MINUTE, lessons, work
@@ -68,13 +68,13 @@ def test_a_limit_below_the_use_refuses_more_each_time_until_it_is_raised(limit):
 def test_an_open_alert_is_escalated_by_the_new_timeout_and_an_acknowledged_one_is_not(
     timeout, after_s
 ):
-    lesson = lesson_of("t1", "t2")
+    lesson = lesson_of("t1", "t2", settings=(("alert.exit_after", "1h"),))
     began_ms = lesson.now_ms
     for student in ("ana", "ben"):
         lesson.errors(*FIVE, student=student)
     act(lesson, "acknowledge_alert", lesson.alerts(student_id="ben")[0])
     change_setting(lesson, "alert.acknowledge_timeout", timeout)
-    keep_failing(lesson, 4 * MINUTE)
+    lesson.advance(4 * MINUTE)
     ben, ana = lesson.alerts()
     assert (ana.escalated_at_ms, ben.escalated_at_ms) == (
         began_ms + after_s * 1_000 if after_s else 0,
@@ -150,14 +150,16 @@ def test_a_shorter_retention_drops_the_old_alerts_that_have_ended():
 # --- sessions, tasks, requests and locks
 
 
-@pytest.mark.parametrize(("retention", "names"), [("3m", ["late"]), ("1h", ["early", "late"])])
-def test_failed_sessions_are_kept_for_the_new_time_since_their_failure(retention, names):
-    log = Lesson(("session.retention", "5m"))
+@pytest.mark.parametrize(
+    ("retention", "minutes", "names"), [("3m", 1, ["late"]), ("1h", 30, ["early", "late"])]
+)
+def test_failed_sessions_are_kept_for_the_new_time_since_their_failure(retention, minutes, names):
+    log = Lesson(("session.retention", "10m"))
     for name, wait_ms in (("early", 4 * MINUTE), ("late", MINUTE)):
         log.register(name)
         log.advance(wait_ms)
     change_setting(log, "session.retention", retention)
-    log.advance(MINUTE)
+    log.advance(minutes * MINUTE)
     assert [each.name for each in log.ask(list_sessions={}).list_sessions.sessions] == names
 
 

@@ -8,8 +8,9 @@ import pytest
 from gaia.raft.v1 import raft_pb2
 from structlog.testing import capture_logs
 
-from gaia_grpc.config import StreamConfig
+from gaia_grpc.config import StorageConfig, StreamConfig
 from gaia_grpc.errors import NotFoundError, UnavailableError
+from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.node.stream.api import StreamEnds
 from gaia_grpc.node.stream.damage import DOUBT_S, watch_for_damage
 from gaia_grpc.node.stream.patience import insist
@@ -76,6 +77,13 @@ async def test_strangers_and_namesakes_are_no_members():
             hear(presence, "n2", start=2)
     assert [each.peer_uuid for each in presence.members()] == ["n2-1"]
     assert [line["event"] for line in lines] == ["name_used_twice"]
+
+
+def test_a_late_announcement_of_an_older_snapshot_changes_nothing():
+    snapshots = Snapshots(Mock(), Mock(), Mock(), Mock(), StorageConfig(), tick_ms=10)
+    for index in (9, 4, 0):
+        snapshots.note_shared(index)
+        assert snapshots.newest_index == 9
 
 
 # --- servers that fail

@@ -206,7 +206,7 @@ def test_bad_bytes_are_no_machine() -> None:
 
 def test_a_second_struggle_rises_and_falls_at_the_same_times_as_the_first() -> None:
     """Each has a short peak and a short dip, which must leave no time on the timers."""
-    confidences = [0.5, 0.2, 0.2, *[0.5] * 9, *[0.25] * 9, *[0.5] * 40, *[0.25] * 14, *[0.0] * 14]
+    confidences = [0.5, 0.2, 0.2, *[0.5] * 9, *[0.25] * 9, *[0.5] * 40, *[0.25] * 13, *[0.0] * 14]
     state, changes_s = SeverityState(), []
     for begin_s in (0, 1_000):
         changes_s.append(
@@ -216,5 +216,5 @@ def test_a_second_struggle_rises_and_falls_at_the_same_times_as_the_first() -> N
                 if step(state, (begin_s + 5 * at) * SECOND, Seen(confidence), LADDER)
             ]
         )
-    expected = [(0, LOW), (25, MEDIUM), (35, HIGH), (275, CRITICAL), (365, MEDIUM), (435, IDLE)]
+    expected = [(0, LOW), (25, MEDIUM), (35, HIGH), (275, CRITICAL), (365, MEDIUM), (430, IDLE)]
     assert changes_s == [expected] * 2
