@@ -268,7 +268,7 @@ describe("a client with credentials", { concurrency: true }, () => {
     const enqueueTask = (_: unknown, { requestHeader }: HandlerContext) => {
       const token = `${requestHeader.get("authorization")}`.replace("Bearer ", "");
       onToken(token);
-      if (token !== "revoked") return enqueued(token);
+      if (!token.startsWith("revoked")) return enqueued(token);
       const trailers = { "gaia-reason": "CREDENTIAL_REVOKED" };
       throw new ConnectError("revoked", Code.Unauthenticated, trailers);
     };
@@ -296,9 +296,16 @@ describe("a client with credentials", { concurrency: true }, () => {
   });
 
   it("waits for the file after its token is revoked", async (test) => {
-    const write = await startSecure(test, "late.json", () => setTimeout(() => write("new"), 200));
+    const write = await startSecure(test, "late.json", (token) => {
+      if (token.startsWith("revoked"))
+        setTimeout(() => write(token.replace("revoked", "new")), 200);
+    });
     write("revoked");
-    assert.equal((await connectWith("late.json").enqueue("grade")).id, "new");
+    const client = connectWith("late.json");
+    assert.equal((await client.enqueue("grade")).id, "new");
+    write("revoked again");
+    await sleep(2100); // the wait for the first token has run out
+    assert.equal((await client.enqueue("grade")).id, "new again");
   });
 
   it("fails if no new token comes", async (test) => {

@@ -198,15 +198,15 @@ describe("a worker", { concurrency: true }, () => {
     assert.deepEqual([signal?.aborted, state, retryCount], [true, TaskState.PENDING, 0]);
   });
 
-  it("registers again if its session is removed", async (test) => {
+  it("registers again each time that its session is removed", async (test) => {
     let runs = 0;
     const { type } = startWorker(test, async (job) => {
-      if (++runs > 1) return runs;
+      if (++runs > 2) return runs;
       const aborted = once(job.signal, "abort");
       await sessions.deregisterSession({ sessionId: (await stored(job.id)).claimedBy });
       return aborted;
     });
-    assert.equal(await run(type), 2);
+    assert.equal(await run(type), 3);
   });
 
   it("fails an attempt whose result a proxy always refuses", async (test) => {
