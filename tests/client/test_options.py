@@ -14,14 +14,17 @@ import grpc
 import pytest
 from gaia.answer.v1 import answer_pb2
 from gaia.lock.v1 import lock_pb2
+from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 from google.protobuf.message import Message
 
-from gaia_grpc.client import JSON, Client, Usage, new_task
+from gaia_grpc.cli.workers.running import Session
+from gaia_grpc.client import JSON, Client, Usage, Worker, new_task
 from gaia_grpc.errors import PermissionDeniedError
 from tests.client.recording_peer import METHODS, RecordingPeer
 from tests.client.test_arguments import use
 from tests.client.test_presets import FIGURES
+from tests.support.served_peer import eventually
 
 
 async def find_calls():
@@ -136,15 +139,15 @@ SPECIAL = {
 }
 """Arguments with a value of their own, and all that it changes."""
 ELSEWHERE = {
-    "address": "chooses the peer: test_state_watches.py, test_alerts.py",
-    "cluster.call_peer": "takes a whole request: tests/cli/options",
-    "cluster.log_entries": "asks a single peer: tests/e2e",
+    "address": "chooses the peer: test_state_watches.py, test_silence.py",
+    "cluster.call_peer": "takes a whole request: tests/e2e/test_one_address.py",
+    "cluster.log_entries": "asks a single peer: tests/e2e/test_leadership.py",
     "metrics.buffer": "sends later: test_buffer.py",
     "metrics.close": "sends what is left: test_buffer.py",
     "metrics.open_spool": "sends later: test_spool.py",
     **{f"metrics.{app}": "sends later: test_presets.py" for app in FIGURES},
-    "sets.copy": "reads first: tests/cli/options",
-    "sets.import_results": "sends whole messages: tests/cli/test_schools.py",
+    "sets.copy": "reads first: a test below",
+    "sets.import_results": "sends whole messages: a test below",
     "sets.set_state": "reads first: tests/cli/options",
     "tasks.result.codec": "decodes the response: test_task_results.py",
 }
@@ -240,3 +243,91 @@ def test_the_tables_name_only_what_exists():
     names = {*CALLS, *(name for each in CALLS.values() for name in each)}
     names |= {f"{call}.{name}" for call, each in CALLS.items() for name in each}
     assert {*RENAMED, *SPECIAL, *ELSEWHERE} <= names
+
+
+def test_a_task_of_a_batch_takes_each_option():
+    options = dict(inspect.signature(new_task).parameters)
+    del options["task_type"], options["codec"]
+    for name, parameter in options.items():
+        value, expected = value_for("new_task", parameter)
+        assert fields_of(new_task("", **{name: value})) == expected
+
+
+async def first_requests(make_worker):
+    """Returns the fields of a worker's registration, and of its first claim."""
+    with RecordingPeer() as peer:
+        session = session_pb2.Session(session_id="se")
+        peer.responses["RegisterSession"] = [session_pb2.RegisterSessionResponse(session=session)]
+        async with Client.connect(peer.address) as client, make_worker(client):
+            await eventually(lambda: any(call.name == "ClaimTasks" for call in peer.calls))
+    first = {call.name: call.request for call in reversed(peer.calls)}
+    for each in ("RegisterSession", "ClaimTasks"):
+        first[each].ClearField("request_id")
+    return fields_of(first["RegisterSession"]), fields_of(first["ClaimTasks"])
+
+
+REGISTRATION = {
+    "name": "na",
+    "specialty": "sp",
+    "max_concurrent_tasks": 7,
+    "provider": "pr",
+    "limit": "li",
+    **{f"estimate{part}": each for part, each in VALUES["Usage"][1].items()},
+}
+
+
+async def test_the_options_of_a_worker_reach_its_registration_and_its_claims():
+    options = {"name": "na", "specialty": "sp", "concurrency": 7, "provider": "pr", "limit": "li"}
+    options |= {"estimate": Usage(2, 3, 4), "tier": session_pb2.TIER_MANAGER, "labels": PAIR}
+    options |= {"task_types": ["a", "b"], "include_unmatched": True}
+    registration, claim = await first_requests(partial(Worker, handler=print, **options))
+    more = {"tier": session_pb2.TIER_MANAGER, **SPECIAL["labels"][1]}
+    assert registration == REGISTRATION | more
+    del claim["wait"]
+    expected = {"session_id": "se", "max_tasks": 7, "task_types": ["a", "b"]}
+    assert claim == expected | {"include_unmatched": True}
+
+
+async def test_the_options_of_gaia_worker_reach_its_registration():
+    def make_worker(client):
+        worker = Session("", "na", 7, "sp", "li", Usage(2, 3, 4)).worker(client, "pr")
+        worker.task("ty")(lambda job: None)
+        return worker
+
+    registration, _ = await first_requests(make_worker)
+    assert registration == REGISTRATION | {"tier": session_pb2.TIER_WORKER}
+
+
+@pytest.mark.parametrize("kind", ["buffer", *FIGURES])
+async def test_the_ids_of_a_buffer_reach_its_batches(kind):
+    ids = {"student_id": "st", "app_name": "ap", "classroom_id": "cl", "timeline_id": "ti"}
+    ids |= {"source_id": "so", "source_epoch": 7}
+    with RecordingPeer() as peer:
+        peer.responses["PublishMetrics"] = [grpc.StatusCode.INVALID_ARGUMENT]
+        async with Client.connect(peer.address) as client:
+            buffer = getattr(client.metrics, kind)(**ids, flush_size=2, flush_interval=3_600)
+            buffer.record("keypress")
+            buffer.record("keypress")
+            await eventually(lambda: any(call.name == "PublishMetrics" for call in peer.calls))
+    batch = next(call.request for call in peer.calls if call.name == "PublishMetrics").batches[0]
+    assert {name: getattr(batch, name) for name in ids} == ids
+
+
+async def test_a_copy_of_a_set_and_its_results_go_to_the_target():
+    source = answer_pb2.QuestionSet(title="ti", decimal_comma=True, question_ids=["a", "b"])
+    target = answer_pb2.QuestionSet(classroom_id="to", set_id="new", question_ids=["b", "c"])
+    result = answer_pb2.Result(student_id="st")
+    for tries, question_id in enumerate(["b", "added later", "a"], start=1):
+        result.questions.add(question_id=question_id, tries=tries)
+    with RecordingPeer() as peer:
+        peer.responses["GetSet"] = [answer_pb2.GetSetResponse(set=source)]
+        async with Client.connect(peer.address) as client:
+            await client.sets.copy("cl", "se", "to", request_id="re")
+            await client.sets.import_results(target, source, [result])
+    sent = {call.name: call.request for call in peer.calls}
+    put, imported = sent["PutSet"], sent["ImportResults"]
+    assert (put.classroom_id, put.title, put.request_id) == ("to", "ti", "re")
+    assert put.decimal_comma
+    assert (imported.classroom_id, imported.set_id, imported.source) == ("to", "new", source)
+    found = [(each.question_id, each.tries) for each in imported.results[0].questions]
+    assert found == [("c", 1), ("b", 3)]

@@ -101,7 +101,7 @@ async def test_the_example_finds_the_fields_that_a_server_takes(stand_in, server
 async def test_a_grader_follows_each_change_of_the_server_behind_its_address(stand_in):
     grader = stand_in.grader("openai")
     async with aclosing(grader.provider):
-        for unknown, _ in (*DIALECTS.values(), *reversed(DIALECTS.values())):
+        for unknown, _ in [*DIALECTS.values()] * 2:
             stand_in.unknown = unknown
             assert (await grade(grader)).remedy is Remedy.NONE
             assert (await grade(grader)).mark, unknown
