@@ -8,6 +8,7 @@ real peers and the SDK take turns on a virtual clock, so the machine's speed cha
     scheduler.py  gives the processes their turns, and advances their clock
     counts.py     the results, and their table
     budget.py     compares the results with budget.json
+    baseline.py   compares them with baseline.json, which a new budget does not change
 
 In the measured processes:
 

@@ -7,7 +7,8 @@
     make cost ARGS=--write-budget                                 # give the reason in the commit
 
 Bytecodes omit C code, such as protobuf, so judge an optimization by its instructions. A count that
-is over 5 % below its budget gets a note.
+is over 5 % below its budget gets a note. Each count must also stay near the fixed baseline, which
+--write-budget does not change; see tests/cost/baseline.py.
 """
 
 import argparse
@@ -16,7 +17,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from tests.cost import budget
+from tests.cost import baseline, budget
 from tests.cost.counts import GROUPS, Counts, table
 from tests.cost.loads import LOADS
 from tests.cost.measure import ROOT, measure
@@ -94,11 +95,13 @@ def main(arguments: list[str] | None = None) -> int:
     if options.write_budget:
         budget.write(counts)
         print(f"wrote {budget.PATH} for {budget.PYTHON}")
-    elif has_budget and (reason := budget.why_not_applicable()):
+    if not has_budget:
+        return 0
+    if reason := budget.why_not_applicable():
         print(f"not checked: {reason}")
-    elif has_budget and not budget.check(counts):
-        return 1
-    return 0
+        return 0
+    verdicts = budget.check(counts), baseline.check(counts)
+    return 0 if all(verdicts) else 1
 
 
 if __name__ == "__main__":

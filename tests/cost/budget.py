@@ -15,7 +15,7 @@ PYTHON = f"{sys.implementation.name} {sys.version_info.major}.{sys.version_info.
 REWRITE = "`make cost ARGS=--write-budget`"
 
 
-def _totals(counts: Counts) -> dict[str, dict[str, int]]:
+def totals_of(counts: Counts) -> dict[str, dict[str, int]]:
     return {
         load: {role: round(sum(profile.values())) for role, profile in profiles.items()}
         for load, profiles in counts.items()
@@ -23,7 +23,7 @@ def _totals(counts: Counts) -> dict[str, dict[str, int]]:
 
 
 def write(counts: Counts) -> None:
-    PATH.write_text(json.dumps({"python": PYTHON, "bytecodes": _totals(counts)}, indent=2) + "\n")
+    PATH.write_text(json.dumps({"python": PYTHON, "bytecodes": totals_of(counts)}, indent=2) + "\n")
 
 
 def why_not_applicable() -> str | None:
@@ -38,7 +38,7 @@ def why_not_applicable() -> str | None:
 def check(counts: Counts) -> bool:
     """Prints each count that is far from its budget, and returns whether none is too high."""
     budget, is_met = json.loads(PATH.read_text())["bytecodes"], True
-    for load, totals in _totals(counts).items():
+    for load, totals in totals_of(counts).items():
         for role, total in totals.items():
             allowed = budget[load][role]
             change = (total - allowed) / allowed
