@@ -12,9 +12,11 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.client import new_task
+from gaia_grpc.client import Client, new_task
+from tests.sim.system.checks.calls import check_calls
 from tests.sim.system.checks.quiet import quiet_period
 from tests.sim.system.kernel import KERNEL
+from tests.sim.system.network import NAME_SERVER_TIMEOUT_S
 from tests.sim.system.plan import QUEUED_BYTES, Plan
 from tests.sim.system.run import found, run
 from tests.sim.system.users.raw import RawClient
@@ -32,6 +34,14 @@ simulate(pathlib.Path(sys.argv[1]), sys.argv[2])
 
 @pytest.mark.parametrize("case", ["backup", "import"])
 def test_large_transfers_make_no_other_call_time_out(tmp_path, case):
+    run_case(tmp_path, case)
+
+
+def test_a_large_call_at_a_follower_does_not_wait_for_a_slow_name_server(tmp_path):
+    run_case(tmp_path, "lookup")
+
+
+def run_case(tmp_path, case):
     done = subprocess.run(
         [sys.executable, "-c", PROGRAM, tmp_path, case],
         cwd=Path(__file__).parents[3],
@@ -73,9 +83,25 @@ async def import_scans(world):
     assert 12 < KERNEL.now - began_s < 15, "each batch must pass the line exactly once"
 
 
+async def forward_large_calls(world):
+    check_calls(world)
+    await found(world)
+    world.slow_down()
+    async with quiet_period(world):
+        follower = next(each for each in world.peers if each is not world.leader())
+        async with Client.connect(follower.address, discover_peers=False) as client:
+            for _ in range(2):
+                await client.tasks.enqueue("large", bytes(600_000))
+
+
 def simulate(folder, case):
-    direct = {"backup": back_up, "import": import_scans}[case]
-    result = run(Plan(1, bytes_per_s=347_000), folder, is_verbose=True, direct=direct)
+    slow_line = Plan(1, bytes_per_s=347_000)
+    plan, direct = {
+        "backup": (slow_line, back_up),
+        "import": (slow_line, import_scans),
+        "lookup": (Plan(1, lookup_s=NAME_SERVER_TIMEOUT_S), forward_large_calls),
+    }[case]
+    result = run(plan, folder, is_verbose=True, direct=direct)
     print(result.timeline, *result.violations, sep="\n", flush=True)
     # The peers still run, so an ordinary exit would wait for them.
     os._exit(1 if result.violations else 0)

@@ -40,6 +40,11 @@ class Progress:
         """
         self._waits.setdefault((kind, subject), Wait(KERNEL.now, who, timer_s, calls, margin_s))
 
+    def extend(self, kind, subject, timer_s):
+        """Lets an open wait take so much longer."""
+        if wait := self._waits.get((kind, subject)):
+            self._waits[kind, subject] = wait._replace(timer_s=wait.timer_s + timer_s)
+
     def end(self, kind, subject):
         if wait := self._waits.pop((kind, subject), None):
             self._check_strictly(kind, subject, wait)
