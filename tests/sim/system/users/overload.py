@@ -23,18 +23,21 @@ def timers(world):
 async def _send(world):
     address = max(world.peers, key=lambda peer: peer.slowdown).address
     outcomes = [Counter() for _ in range(STUDENTS)]
+    stored_on, recorded_on = [Counter() for _ in range(STUDENTS)], Counter()
 
     async def call(number, sequence, metric_type):
         ids = dict.fromkeys(("source_id", "student_id"), f"timer-{number}")
         request = metrics_pb2.PublishMetricsRequest(may_wait=metric_type != "help")
         batch = request.batches.add(source_epoch=1, sequence=sequence, app_name="math", **ids)
         batch.metrics.add(metric_type=metric_type, value=1)
+        day = today()
         try:
             await stub.PublishMetrics(request, timeout=5)
             outcome = "stored"
         except grpc.aio.AioRpcError as error:
             outcome = "shed" if error.details() == SHED.message else "unknown"
         outcomes[number][outcome] += 1
+        stored_on[number][day] += outcome == "stored"
         world.timeline.counts[f"{outcome} {metric_type}"] += 1
 
     async def count_stored(student_id):
@@ -44,11 +47,17 @@ async def _send(world):
             return 0
         return sum(each.count for each in response.aggregate.metrics)
 
-    def is_same_day():
-        """A weekend moves the metrics that were stored before it out of their window."""
-        return not world.skipped_s or world.witness.skips == skips
+    def today():
+        """Changes with a weekend and with its skip, which moves older metrics out of the window."""
+        return world.skipped_s and (world.skipped_s, world.witness.skips)
 
-    skips = world.witness.skips
+    async def check(student_id, sent_on, most):
+        stored = await count_stored(student_id)
+        least = sent_on[today()]
+        text = f"{stored} metrics of {student_id} are stored, instead of {least} to {most}"
+        world.expect(least <= stored <= most, text)
+        world.timeline.counts["metrics after a weekend"] += least if today() else 0
+
     client = Client.connect(address, connect_timeout=0, discover_peers=False, timeout=300)
     async with client, grpc.aio.insecure_channel(address) as channel:
         stub = metrics_pb2_grpc.MetricsServiceStub(channel)
@@ -60,13 +69,9 @@ async def _send(world):
                     metric_type = "help" if number == second else "keypress"
                     group.create_task(call(number, second + 1, metric_type))
                 buffer.record("keypress")
+                recorded_on[today()] += 1
                 await asyncio.sleep(1 / TICKS_A_SECOND)
         await retried(buffer.flush)
-        stored = await count_stored("timer-sdk")
-        sent = SECONDS * TICKS_A_SECOND
-        is_right = stored == sent if is_same_day() else stored <= sent
-        world.expect(is_right, f"{stored} metrics of the SDK are stored")
+        await check("timer-sdk", recorded_on, recorded_on.total())
         for number, own in enumerate(outcomes[:SECONDS]):
-            extra = await count_stored(f"timer-{number}") - own["stored"]
-            is_right = extra <= own["unknown"] and (extra >= 0 or not is_same_day())
-            world.expect(is_right, f"{extra} more are stored than {own}")
+            await check(f"timer-{number}", stored_on[number], own["stored"] + own["unknown"])
