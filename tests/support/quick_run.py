@@ -29,6 +29,8 @@ CI runs every kind of test, and `make long` adds these repetitions:
   starts each one anew.
 - Chaos on JetStream: CI injects one fault of each class, `make long` every fault.
 - On an untested version of grpcio, only `make long` repeats the whole class of the stubs.
+- The simulation of the whole system: CI runs each drill once, on a new cluster. `make long` also
+  runs each alone, with further seeds, and after random faults.
 - Random and long-running tests: CI runs the first seeds and short durations. `make long` adds more
   seeds, minutes and days.
 """

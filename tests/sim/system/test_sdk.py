@@ -10,7 +10,11 @@ from tests.sim.system.test_system import FAST, run
 
 @pytest.mark.parametrize(
     ("fault", "has_balancer"),
-    [("freeze", False), ("partition", False), ("late_requests", True)],
+    [
+        ("freeze", False),
+        pytest.param("partition", False, marks=pytest.mark.long),
+        ("late_requests", True),
+    ],
 )
 def test_a_distant_client_moves_on(fault, has_balancer):
     plan = {"client_round_trip_s": 0.3, "seconds": 30, "users": ["sdk_locks", "lessons"]}

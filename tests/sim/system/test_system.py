@@ -10,8 +10,10 @@ from pathlib import Path
 import pytest
 
 from tests.sim.system.checks.events import FREQUENT
+from tests.sim.system.run import plan_of
 
 ROOT = Path(__file__).parents[3]
+EVENTS = (*FREQUENT, "stub lock", "SDK alert", "reused steps", "restores")
 FAST = {
     "peers": 3,
     "seconds": 12,
@@ -26,7 +28,7 @@ FAST = {
     "responses_s": 900,
     "snapshot_every": 50_000,
     "retained": 0,
-    "has_drills": False,
+    "drills": [],
     "has_long_logs": False,
     "erases": False,
     "restores": False,
@@ -105,6 +107,12 @@ def assert_occurred(counts, *events):
     assert [at for at in events if not re.search(rf"^{at} +[1-9]", counts, re.MULTILINE)] == []
 
 
+@pytest.mark.long
+def test_metrics_that_are_sent_after_a_weekend_are_stored():
+    counts = simulate(1, users=["timers"], faults=["weekend"], seconds=1, has_balancer=False)
+    assert_occurred(counts, "metrics after a weekend")
+
+
 def test_chats_continue_as_new_while_peers_crash_and_messages_arrive():
     counts = simulate(5, faults=["crash"], users=["chats"], seconds=20)
     assert_occurred(counts, "finished chats", "messages during continue_as_new")
@@ -112,10 +120,14 @@ def test_chats_continue_as_new_while_peers_crash_and_messages_arrive():
 
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
-    counts = run("--first", "46", "--seeds", "3" if os.environ.get("GAIA_LONG") else "2")
-    drills = ("drill long_outage", "drill late_confirmation", "drill rollback")
-    rare = ("stub lock", "SDK alert", "reused steps", "restores")
-    assert_occurred(counts, *FREQUENT, *drills, *rare)
+    assert_occurred(run("--first", "46", "--seeds", "2", "--plan", '{"drills": []}'), *EVENTS)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_six_whole_seeds_run_each_drill_after_random_faults():
+    drills = [f"drill {name}" for seed in range(43, 49) for name in plan_of(seed).drills]
+    assert_occurred(run("--first", "43", "--seeds", "6"), *EVENTS, *drills)
 
 
 @pytest.mark.long

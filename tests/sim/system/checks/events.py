@@ -1,6 +1,6 @@
 """What a run of many seeds must have seen. Otherwise it proves too little."""
 
-from tests.sim.system.drills.running import CLIENT_DRILLS, PEER_DRILLS
+from tests.sim.system.drills.running import DRILLS
 from tests.sim.system.faults.moments import MOMENTS
 from tests.sim.system.faults.storm import FAULTS
 from tests.sim.system.timeline import COUNTED
@@ -31,7 +31,7 @@ def missing_events(counts, seeds):
     expected = []
     if seeds >= SOME_SEEDS:
         expected += [*FREQUENT, *(f"scenario {name}" for name in SCENARIOS | SECURE_SCENARIOS)]
-        expected += [f"drill {name}" for name in CLIENT_DRILLS | PEER_DRILLS]
+        expected += [f"drill {name}" for name in DRILLS]
     if seeds >= MANY_SEEDS:
         expected += RARE
         for prefix, names in (("fault", FAULTS), ("aimed at", MOMENTS), ("logged", COUNTED)):

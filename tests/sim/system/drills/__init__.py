@@ -18,5 +18,7 @@ members.py   members, addresses, clocks or the leader change
 transfers.py a peer needs the leader's snapshot
 storage.py   a disk fault meets a snapshot, a repeated write or a buffer
 
-Six seeds in a row run all drills, unless one of them is a long seed.
+Six seeds in a row run all drills, unless one of them is a long seed. `make sim SEED=4
+ARGS="--drills rollback"` runs one alone. A new drill needs `@peer_drill` or `@client_drill`, and
+run.py must import its file; `test_drills.py` then runs it in CI.
 """

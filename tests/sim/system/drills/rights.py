@@ -3,14 +3,14 @@
 import asyncio
 import hashlib
 from contextlib import AsyncExitStack, aclosing, asynccontextmanager, suppress
-from functools import partial, wraps
+from functools import partial
 from unittest.mock import patch
 
 import grpc
 
 from gaia_grpc.client import publisher
 from gaia_grpc.common.credentials import make_token
-from tests.sim.system.drills.running import client_drill, only_in_turn, peer_drill
+from tests.sim.system.drills.running import client_drill, only_if_secure, only_in_turn, peer_drill
 from tests.sim.system.faults.links import held, request_ends
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.security import credentials_file
@@ -23,15 +23,6 @@ from tests.sim.system.users.scenario import has, listed, refused, same
 from tests.sim.system.world import until
 
 DENIED = ("PERMISSION_DENIED", "NOT_FOUND")
-
-
-def _if_secure(function):
-    @wraps(function)
-    async def run(user):
-        if user.world.plan.is_secure:
-            await function(user)
-
-    return run
 
 
 async def _issue(user, name, role, classroom_ids=(), **options):
@@ -98,7 +89,7 @@ async def _end_token(user, task_id, end):
 
 @client_drill
 @only_in_turn(2)
-@_if_secure
+@only_if_secure
 async def ended_tokens(user):
     """A token ends under each kind of open stream and wait."""
     await user.client.classrooms.put(user.name)
@@ -109,7 +100,7 @@ async def ended_tokens(user):
 
 @peer_drill
 @only_in_turn(4)
-@_if_secure
+@only_if_secure
 async def tokens_at_lagging_peer(user):
     """It accepts a token that it does not know yet, and no write with one that was revoked."""
     name, peer = user.name, user.follower
@@ -141,7 +132,7 @@ async def tokens_at_lagging_peer(user):
 
 @peer_drill
 @only_in_turn(0)
-@_if_secure
+@only_if_secure
 async def roles_on_each_route(user):
     """A worker can't use another's claim, make the calls of other roles, or exceed its rate."""
     name, peer, session = user.name, user.follower, {"session_id": await user.new_session()}
@@ -171,7 +162,7 @@ async def roles_on_each_route(user):
 
 @client_drill
 @only_in_turn(2)
-@_if_secure
+@only_if_secure
 @patch.object(publisher, "DENIED_PAUSE_S", 1)  # the real pause would take much CPU time
 async def refused_buffer(user):
     """It keeps its metrics while its student is not on the roster, or its token is revoked."""
@@ -205,7 +196,7 @@ async def _shown(raw, peer, rpc, fields):
 
 @peer_drill
 @only_in_turn(2)
-@_if_secure
+@only_if_secure
 async def strangers(user):
     """Other teachers and workers see no student, also after an operator has read the same."""
     name, peer, records = user.name, user.follower, Records(user)

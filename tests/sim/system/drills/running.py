@@ -1,4 +1,4 @@
-"""Runs a share of the drills in each seed, so that a few seeds in a row have all."""
+"""The tables of drills. Each seed runs a share, so that a few seeds in a row have all."""
 
 import asyncio
 from contextlib import aclosing, asynccontextmanager
@@ -11,7 +11,8 @@ from tests.sim.system.users.raw import RawClient
 from tests.sim.system.users.scenario import User
 from tests.sim.system.world import CLIENT_PORT, until
 
-CLIENT_DRILLS, PEER_DRILLS = {}, {}
+DRILLS = {}
+CLIENT_DRILLS, SECURE_DRILLS = set(), set()
 TURNS = 3
 """The drills of clients run together in one turn. Those of peers share the other turns."""
 OWN_TURNS = {}
@@ -26,11 +27,19 @@ SETTINGS = {
 
 
 def client_drill(function):
-    CLIENT_DRILLS[function.__name__] = function
+    """Adds a drill that disturbs only its own clients, so it can run beside others."""
+    CLIENT_DRILLS.add(function.__name__)
+    DRILLS[function.__name__] = function
 
 
 def peer_drill(function):
-    PEER_DRILLS[function.__name__] = function
+    """Adds a drill that needs the cluster for itself."""
+    DRILLS[function.__name__] = function
+
+
+def only_if_secure(function):
+    SECURE_DRILLS.add(function.__name__)
+    return function
 
 
 def only_in_turn(turn):
@@ -43,14 +52,26 @@ def only_in_turn(turn):
     return note
 
 
-def rounds_of(plan):
-    """Returns lists of the drills that run together."""
-    turn, own = plan.seed % TURNS, plan.seed % (2 * TURNS)
-    rounds = [[name] for name in PEER_DRILLS if OWN_TURNS.get(name) == own]
+def drills_of(seed):
+    turn, own = seed % TURNS, seed % (2 * TURNS)
+    of_peers, of_clients = _by_kind(DRILLS)
+    names = [name for name in of_peers if OWN_TURNS.get(name) == own]
     if turn == TURNS - 1:
-        return [*rounds, [name for name in CLIENT_DRILLS if OWN_TURNS.get(name, own) == own]]
-    shared = [name for name in PEER_DRILLS if name not in OWN_TURNS]
-    return rounds + [[name] for name in shared[turn :: TURNS - 1]]
+        return (*names, *(name for name in of_clients if OWN_TURNS.get(name, own) == own))
+    shared = [name for name in of_peers if name not in OWN_TURNS]
+    return (*names, *shared[turn :: TURNS - 1])
+
+
+def _by_kind(names):
+    of_peers = [name for name in names if name not in CLIENT_DRILLS]
+    return of_peers, [name for name in names if name in CLIENT_DRILLS]
+
+
+def _rounds(names):
+    """Returns lists of the drills that run together."""
+    of_peers, of_clients = _by_kind(names)
+    rounds = [[name] for name in of_peers]
+    return [*rounds, of_clients] if of_clients else rounds
 
 
 class DrillUser(User):
@@ -96,7 +117,7 @@ async def run_drills(world):
         await client.cluster.update_settings(SETTINGS)
     with world.progress.during_fault(EVERYBODY):
         await recovered(world)
-        for names in rounds_of(world.plan):
+        for names in _rounds(world.plan.drills):
             for name in names:
                 world.add_user(name, _run(world, name))
             world.speed_up()
@@ -111,7 +132,7 @@ async def _run(world, name):
         user = DrillUser(world, name)
         async with user.client, aclosing(user.raw):
             await user.client.locks.get(name)
-            await (CLIENT_DRILLS | PEER_DRILLS)[name](user)
+            await DRILLS[name](user)
     user.count(f"drill {name}")
 
 
