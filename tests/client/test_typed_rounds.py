@@ -10,6 +10,7 @@ from pydantic import Field
 from gaia_grpc.app import After, App, Mailbox, Signal, patched, sleep, step
 from gaia_grpc.client import Fail, current_job
 from gaia_grpc.client._typed.stand_ins import _local
+from tests.client.test_typed_retries import throw
 from tests.client.test_typed_waits import DAY, child, race
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 
@@ -55,6 +56,55 @@ async def test_a_second_call_of_local_resumes_the_round():
     with pytest.raises(ConnectionError):
         await flow_of(body).local(0, store)
     assert (await flow_of(body).local(0, store), calls) == ("done", [0, 1, "failed", 2])
+
+
+async def test_a_retry_may_continue_after_a_new_step_on_another_path():
+    async def body(flow, number):
+        if number:
+            return "done"
+        if not attempts:
+            attempts.append(await step("tell-student", int))
+            raise ConnectionError
+        await step("draft", int)
+        return flow.continue_as_new(1)
+
+    attempts, store = [], {}
+    with pytest.raises(ConnectionError):
+        await flow_of(body).local(0, store)
+    assert await flow_of(body).local(0, store) == "done"
+
+
+async def test_a_retry_may_continue_without_the_step_that_has_handled_its_error():
+    async def body(flow, number):
+        if number:
+            return "done"
+        if not store.get("last_error"):
+            try:
+                await step("model", throw, ConnectionError())
+            finally:
+                await step("tell-student", int)
+        return flow.continue_as_new(1)
+
+    with pytest.raises(ConnectionError):
+        await flow_of(body).local(0, store := {})
+    assert await flow_of(body).local(0, store) == "done"
+
+
+async def test_a_later_retry_may_continue_without_a_step_that_an_earlier_one_has_skipped():
+    async def body(flow, number):
+        if number:
+            return "done"
+        await (sleep("pause", 1) if attempt else step("tell-student", int))
+        if attempt < 2:
+            raise ConnectionError
+        return flow.continue_as_new(1)
+
+    store = {}
+    for attempt in range(2):  # noqa: B007 - the flow reads it
+        with pytest.raises(ConnectionError):
+            await flow_of(body).local(0, store)
+    attempt = 2
+    assert await flow_of(body).local(0, store) == "done"
 
 
 async def forgets(flow, _):
@@ -210,6 +260,36 @@ async def test_unfinished_children_are_named_unless_the_flow_has_cancelled_them(
     await flow_of(body).local(0)
     [warning] = caplog.messages
     assert warning.endswith("cancels the unfinished children of its map 'slow-0'")
+
+
+async def test_neither_a_running_step_nor_a_finished_map_is_named_as_unfinished(caplog):
+    async def body(flow, number):
+        if number:
+            return None
+        branches.append(asyncio.create_task(step("note", asyncio.Event().wait)))
+        maps = [asyncio.create_task(child.map(name, [None])) for name in "ab"]
+        branches.append(asyncio.create_task(sleep("long", DAY)))
+        await maps[0]
+        return flow.continue_as_new(1)
+
+    branches = []
+    await flow_of(body).local(0)
+    assert caplog.messages == []
+
+
+async def test_a_branch_may_also_make_the_call_after_the_function_has_made_it():
+    async def talk(flow):
+        return flow.continue_as_new(2)
+
+    async def body(flow, number):
+        if number:
+            return [number]
+        try:
+            return flow.continue_as_new(1)
+        finally:
+            await asyncio.create_task(talk(flow))
+
+    assert await flow_of(body).local(0) == [1]
 
 
 @pytest.mark.parametrize(("messages", "end_ms"), [([], 3_000), ([*"abc"], 0)])

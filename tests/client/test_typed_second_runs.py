@@ -9,10 +9,12 @@ import pytest
 from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.app import After, Mailbox, patched, sleep, step
+from gaia_grpc.client._typed.replay._ending import Ending
 from gaia_grpc.client._typed.replay._function import TaskFunction
+from gaia_grpc.client._typed.replay._journal import Entry, Kind, failures_to_repeat
 from gaia_grpc.client._typed.stand_ins import _local
 from gaia_grpc.client._typed.waits import _mailboxes
-from gaia_grpc.client.jobs import Release, Retry, _Suspend
+from gaia_grpc.client.jobs import Fail, Release, Retry, _Suspend
 from tests.client.test_typed_waits import DAY, attempt, child, race, verdict
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 from tests.support.virtual_time import in_virtual_time
@@ -151,6 +153,102 @@ async def test_a_retry_after_a_wait_repeats_no_inner_step_whose_error_was_caught
     assert calls == ["large", "small", "small"]
 
 
+@pytest.mark.parametrize(
+    ("outer", "repeated"),
+    [
+        ({"error": "wrapped", "caused_by": ["small"]}, ["small", "later"]),
+        ({"error": "wrapped", "caused_by": ["removed", "later"]}, ["later"]),
+        ({"error": "small"}, ["small", "later"]),
+    ],
+    ids=["a cause that has returned since", "a cause without a line", "an error of 0.11.0"],
+)
+def test_a_retry_repeats_the_inner_failures_from_the_stored_cause_on(outer, repeated):
+    names = "large", "small", "later"
+    entries = [Entry(Kind.ERROR, name, {"error": name}, "outer") for name in names]
+    entries += [Entry(Kind.VALUE, "small", parent="outer"), Entry(Kind.ERROR, "outer", outer)]
+    forgotten = failures_to_repeat(entries, entries[-1:])
+    assert [each.name for each in entries if each in forgotten] == [*repeated, "outer"]
+
+
+@in_virtual_time
+async def test_after_an_error_outside_steps_a_step_that_has_returned_since_does_not_fail_again():
+    async def ask():
+        if not errors:
+            raise ConnectionError
+
+    async def body():
+        try:
+            await step("ask", ask)
+        except ConnectionError as error:
+            errors.append(error)
+            await step("ask", ask)
+        raise Retry
+
+    errors, store = [], {}
+    for _ in range(2):
+        with pytest.raises(Retry):
+            await attempt(body, store)
+    assert len(errors) == 1
+
+
+def failing_once(calls, delay_s=0):
+    async def call():
+        calls.append("call")
+        await asyncio.sleep(delay_s)
+        if len(calls) == 1:
+            raise ConnectionError
+
+    return call
+
+
+@in_virtual_time
+async def test_a_retry_repeats_a_step_that_has_failed_after_the_end_of_the_attempt():
+    async def body(has_failure):
+        late = asyncio.create_task(step("late", failing_once(calls, 1)))
+        await asyncio.sleep(0.5)
+        if has_failure:
+            raise Retry
+        await late
+
+    calls, store = [], {}
+    with pytest.raises(Retry):
+        await attempt(partial(body, True), store)
+    await attempt(partial(body, False), store)
+    assert len(calls) == 2
+
+
+@in_virtual_time
+async def test_a_retry_repeats_a_caught_failure_that_a_run_between_has_skipped():
+    async def body(charges, waits_for):
+        is_paid = False
+        with suppress(ConnectionError):
+            is_paid = charges and await step("charge", failing_once(calls)) is None
+        await step("ship", int)
+        if waits_for:
+            await sleep(waits_for, DAY)
+        elif not is_paid:
+            raise Retry
+
+    calls, store = [], {"last_error": "ConnectionError"}  # so another path is no sign of new code
+    for charges in (True, False):
+        with pytest.raises(_Suspend):
+            await run_once(partial(body, charges, "delivery"), store)
+    with pytest.raises(Retry):
+        await run_once(partial(body, True, None), store)
+    await run_once(partial(body, True, None), store)
+    assert len(calls) == 2
+
+
+@in_virtual_time
+async def test_a_lost_race_does_not_replace_a_checkpoint_of_the_flow_itself():
+    async def body():
+        await race(first=sleep("first", 1), second=sleep("second", 2))
+        await sleep("again", DAY)
+
+    await attempt(body, store := {"checkpoint": b"page 7"})
+    assert store["checkpoint"] == b"page 7"
+
+
 async def run_once(body, store, stop_after_s=None):
     async def function(_: None) -> None:
         await body()
@@ -193,6 +291,22 @@ async def test_a_stop_during_a_replay_releases_the_flow_with_its_work(run_all):
     with pytest.raises(_Suspend):
         await run_once(body, store)
     assert mails == ["reminder"]
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_replaced"),
+    [
+        (Release, Fail, True),
+        (Release, _Suspend, False),
+        (Fail, Release, False),
+        (Fail, Fail, False),
+    ],
+)
+async def test_only_a_failure_replaces_a_release_as_the_end_of_a_run(first, second, is_replaced):
+    ending, reasons = Ending(), [first(), second()]
+    for each in reasons:
+        ending.decide(each)
+    assert ending.reason is reasons[is_replaced]
 
 
 @in_virtual_time
@@ -298,3 +412,33 @@ async def test_a_step_that_a_later_run_has_seen_makes_a_patch_false_again():
         with pytest.raises(Retry):
             await attempt(partial(body, **options), store)
     assert values == [False, False]
+
+
+@in_virtual_time
+async def test_a_step_that_no_run_has_seen_makes_a_patch_before_its_call_false():
+    async def body(has_patch):
+        values.append(has_patch and await patched("p"))
+        background.append(asyncio.create_task(step("slow", asyncio.sleep, 1)))
+        await asyncio.sleep(0.5)
+        raise Retry
+
+    store, values, background = {}, [], []
+    for has_patch in (False, True):
+        with pytest.raises(Retry):
+            await attempt(partial(body, has_patch), store)
+    assert values == [False, False]
+
+
+@in_virtual_time
+async def test_of_the_steps_that_await_their_turn_as_a_run_ends_only_a_new_one_is_unseen():
+    async def body(names):
+        background.extend(asyncio.create_task(step(name, int)) for name in names)
+        await asyncio.sleep(0.5)
+        raise Retry
+
+    store, background = {}, []
+    for names in (["first", "second"], ["second", "new"]):
+        with pytest.raises(Retry):
+            await attempt(partial(body, names), store)
+    lines = map(json.loads, store["checkpoint"].splitlines())
+    assert [each["step"] for each in lines if "seen" in each] == ["new"]

@@ -87,12 +87,13 @@ async def test_each_retry_from_the_start_repeats_everything_and_one_between_them
     services, store = Services(), {}
 
     @App().task("mail")
-    async def mail(_: None) -> None:
+    async def mail(_: None) -> int:
         await services.call("mail")
+        return number
 
     async def body(from_start):
         await services.step("reserve")
-        await mail.map("mail", [None])
+        assert await mail.map("mail", [None]) == [number]
         await sleep("pause", 1)
         if not from_start:
             services.outages["publish"] = 1
@@ -132,8 +133,9 @@ async def test_each_stop_finishes_the_running_step_and_leaves_the_next(run_all):
     assert calls == [0, 1, 2, 3]
 
 
+@pytest.mark.parametrize("run_all", [asyncio.gather, all_in_group])
 @in_virtual_time
-async def test_each_stop_during_the_replay_of_a_timeout_releases_the_flow_with_its_work():
+async def test_each_stop_during_the_replay_of_a_timeout_releases_the_flow_with_its_work(run_all):
     async def look_up():
         with suppress(TimeoutError):
             await asyncio.wait_for(services.step("slow"), 6)
@@ -144,7 +146,7 @@ async def test_each_stop_during_the_replay_of_a_timeout_releases_the_flow_with_i
             await services.step(f"mail-{day}")
 
     async def body():
-        await asyncio.gather(look_up(), remind(), verdict.wait(timeout=30 * DAY))
+        await run_all(look_up(), remind(), verdict.wait(timeout=30 * DAY))
 
     services, store = Services(slow=1), {}
     with pytest.raises(_Suspend):

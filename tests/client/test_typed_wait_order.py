@@ -9,7 +9,7 @@ from itertools import permutations, product
 import pytest
 
 from gaia_grpc.app import After, App, Mailbox, Signal, sleep, step
-from gaia_grpc.client import Retry
+from gaia_grpc.client import Fail, Retry
 from gaia_grpc.client._typed.replay import _open_waits
 from gaia_grpc.client._typed.stand_ins import _local
 from tests.client.test_typed_waits import DAY, attempt, child, race
@@ -280,3 +280,29 @@ async def test_only_messages_from_before_the_end_of_a_wait_are_read_at_once(kind
     flow.signals |= {inbox: [After(each, "hi") for each in (4, 4.999, 5.001)], early: "now"}
     await attempt(body, signals=flow.signals)
     assert runs == [[True, True, False]] * 2
+
+
+@in_virtual_time
+async def test_a_message_that_was_read_at_once_counts_as_read():
+    async def body():
+        await sleep("first", 1)
+        assert await is_read_at_once(inbox)
+        raise Retry(from_start=True)
+
+    with pytest.raises(Fail, match="can't discard signals"):
+        await attempt(body, signals={inbox: ["hi"]})
+
+
+@in_virtual_time
+async def test_a_timeout_of_a_mailbox_stays_if_a_retry_has_waited_for_longer_before_it():
+    async def body(has_pause):
+        if has_pause:
+            await sleep("pause", 9)
+        with suppress(TimeoutError):
+            return await inbox.next(timeout=1)
+        raise Retry
+
+    store = {}
+    for has_pause in (False, True):
+        with pytest.raises(Retry):
+            await attempt(partial(body, has_pause), store, signals={inbox: [After(5, "late")]})

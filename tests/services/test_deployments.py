@@ -81,6 +81,81 @@ async def test_without_steps_the_check_goes_as_far_as_later_waits_show(school):
     assert (await school.causes(flow), read) == ({}, ["ice", "air"])
 
 
+async def test_without_steps_the_check_stops_at_a_map_whose_last_child_no_worker_has_seen(school):
+    reached = []
+    flow = after(lambda: shout.map("marks", ["a", "tomorrow"]), reached, False, True)
+    await school.start(flow)
+    school.node.advance(5)
+    await school.work(flow)
+    school.node.advance(5)
+    [_, last] = [each async for each in school.tasks.list(task_type="shout")]
+    await school.tasks.cancel(last.task_id)
+    assert (await school.causes(flow), reached) == ({}, [])
+
+
+async def test_without_steps_a_change_behind_a_finished_map_is_certain(school):
+    def flow_with(signal):
+        async def flow(_: None) -> None:
+            await shout.map("marks", ["a"])
+            await signal.wait(timeout=DAY_S)
+
+        return flow
+
+    task_id = await school.start(flow_with(verdict))
+    assert await school.causes(flow_with(stop)) == {skips("signal 'verdict'"): [task_id]}
+
+
+async def test_without_steps_a_change_beside_a_signal_that_has_just_come_is_certain(school):
+    def flow_with(*signals):
+        async def flow(_: None) -> None:
+            await asyncio.gather(*(each.wait(timeout=DAY_S) for each in signals))
+
+        return flow
+
+    task_id = await school.start(flow_with(verdict, stop))
+    school.node.advance(5)
+    await school.tasks.send_signal(task_id, "verdict", b'"good"')
+    assert await school.causes(flow_with(verdict)) == {skips("signal 'stop'"): [task_id]}
+
+
+async def test_an_error_before_the_wait_of_a_flow_that_has_just_been_woken_is_a_change(school):
+    async def mistyped(_: None) -> None:
+        raise NameError("drfat")
+
+    task_id = await school.start(sequence("step a"))
+    await school.tasks.send_signal(task_id, "verdict", b'"good"')
+    assert await school.causes(mistyped) == {"NameError: drfat": [task_id]}
+
+
+async def test_the_check_reads_the_steps_of_a_flow_that_has_no_children(school):
+    async def count(text: str) -> int:
+        return len(text)
+
+    def flow_with(function):
+        async def flow(_: None) -> None:
+            await step("draft", function, "a")
+            raise Retry(after=600)
+
+        return flow
+
+    await school.start(flow_with(shout_text))
+    [cause] = await school.causes(flow_with(count))
+    assert cause.startswith("StepChanged: step 'draft'")
+
+
+async def test_the_check_stops_at_a_stored_map_after_which_the_flow_has_failed(school):
+    async def flow(_: None) -> None:
+        await step_and_map()
+        if not is_fixed:
+            await step("publish", throw, Retry(after=600))
+        reached.append("beyond")
+
+    reached, is_fixed = [], False
+    await school.start(flow)
+    is_fixed = True
+    assert (await school.causes(flow), reached) == ({}, [])
+
+
 async def test_the_check_stops_at_a_step_that_ended_after_its_run(school):
     async def slow():
         await step("slow", asyncio.sleep, 0.05)
@@ -90,6 +165,7 @@ async def test_the_check_stops_at_a_step_that_ended_after_its_run(school):
         await step("quick", shout_text, "a")
         if not is_fixed:
             raise Retry(after=600)
+        reached.append("beyond the failure")
 
     async def flow(_: None) -> None:
         await asyncio.gather(slow(), failing())

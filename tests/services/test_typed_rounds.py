@@ -359,6 +359,27 @@ async def test_a_message_that_only_a_stopped_run_has_read_in_a_race_goes_to_the_
     assert rig.calls["runs"] == 3
 
 
+async def test_a_retry_may_continue_after_a_new_step_without_the_map_of_the_first_attempt(rig):
+    report = App().remote("report", type(None), None)
+
+    @rig.app.flow("sync")
+    async def sync(number: int) -> str:
+        if number:
+            return "done"
+        if current_job().attempt == 1:
+            await report.map("report", [None])
+            raise Retry(after=0)
+        await step("draft", int)
+        await rig.node.let_pass(ROUND_MS)
+        return sync.continue_as_new(1)
+
+    async with rig.worker():
+        await blocked(rig, (handle := await sync.enqueue(0)).task_id)
+        [child] = [each async for each in rig.tasks.list(parent=handle.task_id)]
+        await rig.tasks.cancel(child)
+        assert await handle.result(timeout=TIMEOUT_S) == "done"
+
+
 @pytest.mark.parametrize(("work", "end"), [("map", "stop"), ("map", "call"), ("step", "stop")])
 async def test_work_that_only_a_slower_run_has_begun_in_a_branch_does_not_fail_the_flow(
     rig, monkeypatch, work, end

@@ -1,6 +1,7 @@
 """Sleeps, signals and cancelled maps, through a worker and the client port."""
 
 import asyncio
+from contextlib import suppress
 
 import pytest
 from gaia.task.v1 import task_pb2
@@ -171,6 +172,35 @@ async def test_the_wait_that_ends_first_wins_a_race(rig):
         await blocked(rig, task.task_id)
         rig.node.advance(3_000)
         assert (await rig.wait(task)).result == b'["1"]'
+
+
+@pytest.mark.parametrize("end", ["signal", "cancellation"])
+@pytest.mark.parametrize(("end_ms", "order"), [(1_000, "ab"), (3_000, "ba")])
+async def test_a_flow_that_wakes_late_sees_its_waits_in_the_order_of_their_ends(
+    rig, end, end_ms, order
+):
+    @rig.app.flow("both")
+    async def both(_: None) -> str:
+        async def branch(name, wait):
+            with suppress(TaskCancelledError):
+                await wait
+            seen.append(name)
+
+        seen = []
+        await asyncio.gather(branch("b", sleep("b", 2)), branch("a", verdict.wait(timeout=DAY_S)))
+        return "".join(seen)
+
+    async with rig.worker():
+        await blocked(rig, (task := await rig.start(both, None)).task_id)
+    [_, wait] = [each async for each in rig.tasks.list(parent=task)]
+    await rig.node.let_pass(end_ms)
+    if end == "signal":
+        await rig.tasks.send_signal(task, "verdict", b'"good"')
+    else:
+        await rig.tasks.cancel(wait)
+    await rig.node.let_pass(2_000)
+    async with rig.worker():
+        assert await both.handle(task.task_id).result(timeout=TIMEOUT_S) == order
 
 
 @pytest.mark.e2e
