@@ -8,7 +8,7 @@ from functools import partial
 import pytest
 from gaia.task.v1.task_pb2 import Task
 
-from gaia_grpc.app import After, Mailbox, patched, sleep, step
+from gaia_grpc.app import After, App, Mailbox, patched, sleep, step
 from gaia_grpc.client._typed.replay._ending import Ending
 from gaia_grpc.client._typed.replay._function import TaskFunction
 from gaia_grpc.client._typed.replay._journal import Entry, Kind, failures_to_repeat
@@ -442,3 +442,55 @@ async def test_of_the_steps_that_await_their_turn_as_a_run_ends_only_a_new_one_i
             await attempt(partial(body, names), store)
     lines = map(json.loads, store["checkpoint"].splitlines())
     assert [each["step"] for each in lines if "seen" in each] == ["new"]
+
+
+@pytest.mark.parametrize("stop_after_s", [None, 1], ids=["timeout", "end of the grace time"])
+@in_virtual_time
+async def test_a_run_that_its_worker_cancels_does_not_wait_for_a_step_in_a_branch(stop_after_s):
+    async def body():
+        background.append(asyncio.create_task(step("hanging", asyncio.sleep, 600)))
+        for name in "abc":
+            await step(name, asyncio.sleep, 2)
+
+    background = []
+    run = asyncio.create_task(run_once(body, {}, stop_after_s))
+    await asyncio.sleep(5)
+    run.cancel()
+    await asyncio.wait([run, *background], timeout=1)
+    assert [each.cancelled() for each in (run, *background)] == [True, True]
+
+
+@pytest.mark.parametrize("call", ["a stored sleep", "a new step"])
+@in_virtual_time
+async def test_a_timeout_does_not_take_an_outcome_that_only_waits_for_the_replay(call):
+    async def slow_branch(is_replay):
+        await asyncio.sleep(is_replay)
+        await step("first", asyncio.sleep, 1)
+
+    async def limited_branch(is_replay):
+        if call == "a stored sleep" or is_replay:
+            async with asyncio.timeout(0.5 if is_replay else None):
+                await (sleep("pause", 2) if call == "a stored sleep" else step("new", int))
+
+    async def body(is_replay):
+        await asyncio.gather(slow_branch(is_replay), limited_branch(is_replay))
+        await step("last", int)
+        raise Retry
+
+    store = {}
+    for is_replay in (False, True):
+        with pytest.raises(Retry):
+            await attempt(partial(body, is_replay), store)
+
+
+async def test_local_replays_a_flow_behind_a_plain_decorator():
+    async def body():
+        await step("draft", calls.append, "draft")
+        return await sleep("pause", DAY)
+
+    @App().flow("flow")
+    def flow(_: None) -> bool:
+        return body()
+
+    calls = []
+    assert (await flow.local(None), calls) == (True, ["draft"])

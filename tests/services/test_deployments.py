@@ -143,19 +143,6 @@ async def test_the_check_reads_the_steps_of_a_flow_that_has_no_children(school):
     assert cause.startswith("StepChanged: step 'draft'")
 
 
-async def test_the_check_stops_at_a_stored_map_after_which_the_flow_has_failed(school):
-    async def flow(_: None) -> None:
-        await step_and_map()
-        if not is_fixed:
-            await step("publish", throw, Retry(after=600))
-        reached.append("beyond")
-
-    reached, is_fixed = [], False
-    await school.start(flow)
-    is_fixed = True
-    assert (await school.causes(flow), reached) == ({}, [])
-
-
 async def test_the_check_stops_at_a_step_that_ended_after_its_run(school):
     async def slow():
         await step("slow", asyncio.sleep, 0.05)
@@ -212,6 +199,20 @@ async def test_the_check_does_not_run_beyond_the_place_where_a_flow_may_have_fai
     assert (await school.causes(flow), reached) == ({}, [])
     [cause] = await school.causes(with_argument)
     assert cause.startswith("UndecodableError")
+
+
+@pytest.mark.parametrize("last", [step_and_map, caught_error])
+async def test_the_check_stops_at_the_outcome_after_which_a_step_has_failed(school, last):
+    async def flow(_: None) -> None:
+        await last()
+        if not is_fixed:
+            await step("publish", throw, Retry(after=600))
+        reached.append("beyond")
+
+    reached, is_fixed = [], False
+    await school.start(flow)
+    is_fixed = True
+    assert (await school.causes(flow), reached) == ({}, [])
 
 
 async def test_a_child_that_was_requeued_after_its_map_makes_no_flow_unfit(school):

@@ -195,6 +195,29 @@ async def test_a_parent_accepts_a_child_whose_first_payload_is_gone(rig, monkeyp
         assert await handle.result(timeout=TIMEOUT_S) == [["first", "A", "B"]]
 
 
+async def test_a_retry_with_another_argument_replaces_a_child_that_has_continued(rig):
+    @rig.app.flow("report")
+    async def report(texts: list[str]) -> str:
+        await rig.node.let_pass(ROUND_MS)
+        return texts[0] if texts[1:] else report.continue_as_new([*texts, "again"])
+
+    async def model():
+        raise ConnectionError(f"outage {current_job().attempt}")
+
+    @rig.app.flow("outer")
+    async def outer(_: None) -> list:
+        try:
+            return await step("model", model)
+        except ConnectionError as error:
+            reported = await report.map("report", [[str(error)]])
+            if current_job().attempt == 1:
+                raise
+            return reported
+
+    async with rig.worker():
+        assert await (await outer.enqueue(None)).result(timeout=TIMEOUT_S) == ["outage 2"]
+
+
 async def test_each_round_has_all_retries(rig):
     @rig.app.flow("poll")
     async def poll(number: int) -> list:
