@@ -107,6 +107,18 @@ async def test_a_later_retry_may_continue_without_a_step_that_an_earlier_one_has
     assert await flow_of(body).local(0, store) == "done"
 
 
+async def test_a_retry_may_return_its_result_before_a_step_that_is_stored():
+    async def body(*_):
+        if store.get("last_error"):
+            return "given up"
+        await step("draft", int)
+        raise ConnectionError
+
+    with pytest.raises(ConnectionError):
+        await flow_of(body).local(0, store := {})
+    assert await flow_of(body).local(0, store) == "given up"
+
+
 async def forgets(flow, _):
     flow.continue_as_new(1)
 

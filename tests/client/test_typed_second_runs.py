@@ -432,14 +432,15 @@ async def test_a_step_that_no_run_has_seen_makes_a_patch_before_its_call_false()
 @in_virtual_time
 async def test_of_the_steps_that_await_their_turn_as_a_run_ends_only_a_new_one_is_unseen():
     async def body(names):
-        background.extend(asyncio.create_task(step(name, int)) for name in names)
+        calls = (inbox.next(timeout=DAY) if at == "message" else step(at, int) for at in names)
+        background.extend(map(asyncio.create_task, calls))
         await asyncio.sleep(0.5)
         raise Retry
 
     store, background = {}, []
-    for names in (["first", "second"], ["second", "new"]):
+    for names in (["first", "second"], ["second", "new", "message"]):
         with pytest.raises(Retry):
-            await attempt(partial(body, names), store)
+            await attempt(partial(body, names), store, signals={inbox: ["hi"]})
     lines = map(json.loads, store["checkpoint"].splitlines())
     assert [each["step"] for each in lines if "seen" in each] == ["new"]
 
@@ -481,6 +482,25 @@ async def test_a_timeout_does_not_take_an_outcome_that_only_waits_for_the_replay
     for is_replay in (False, True):
         with pytest.raises(Retry):
             await attempt(partial(body, is_replay), store)
+
+
+@in_virtual_time
+async def test_each_run_only_appends_its_steps_to_the_journal(monkeypatch):
+    async def store_steps(claim, data, offset):
+        offsets.append(offset)
+        store["checkpoint"] = store["checkpoint"][: offset or 0] + data
+
+    async def body():
+        for name in "abc":
+            await step(name, int)
+            await sleep(name, 1)
+
+    offsets, store = [], {"checkpoint": b""}
+    monkeypatch.setattr(_local.LocalClaim, "can_append", True)
+    monkeypatch.setattr(_local.LocalClaim, "store_steps", store_steps)
+    await attempt(body, store)
+    assert len(offsets) >= 3
+    assert None not in offsets
 
 
 async def test_local_replays_a_flow_behind_a_plain_decorator():

@@ -7,6 +7,7 @@ from functools import partial
 import pytest
 
 from gaia_grpc.app import After, sleep, step
+from gaia_grpc.client._typed.stand_ins._local import LocalChildren
 from tests.client.test_typed_second_times import Services
 from tests.client.test_typed_waits import DAY, attempt, race, verdict
 from tests.support.virtual_time import in_virtual_time
@@ -38,7 +39,13 @@ async def test_the_loser_runs_again_without_a_wait_for_the_old_path(after, has_n
     ids=["a signal has won", "the old sleep is there", "it has timed out", "it has not lost"],
 )
 @in_virtual_time
-async def test_a_new_sleep_changes_no_other_stored_order(winner, begins_s, step_s, timeout_s):
+async def test_a_new_sleep_changes_no_other_stored_order(
+    winner, begins_s, step_s, timeout_s, monkeypatch
+):
+    async def slow_wait(children, wait, duration_s, real=LocalChildren.wait):
+        await asyncio.sleep(0.01)  # as on a cluster
+        return await real(children, wait, duration_s)
+
     async def book():
         calls.append("book")
         await asyncio.sleep(step_s)
@@ -65,6 +72,7 @@ async def test_a_new_sleep_changes_no_other_stored_order(winner, begins_s, step_
 
     services, store, signals = Services(publish=1), {}, {verdict: After(6, "good")}
     calls, seen, background = [], [], []
+    monkeypatch.setattr(LocalChildren, "wait", slow_wait)
     with pytest.raises(ConnectionError):
         await attempt(partial(body, False), store, signals=signals)
     await attempt(partial(body, True), store, signals=signals)
