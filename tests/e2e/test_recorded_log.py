@@ -1,7 +1,8 @@
 """Replays a recorded log of real students at two speeds at once. Every row must be counted.
 
 The test reads the file by itself, without the product's reader, to know the expected windows.
-`GAIA_LONG=1` replays the whole log, which takes an hour at speed 60.
+`GAIA_LONG=1` replays the whole log. At speed 60 that would take an hour, so its four quarters run
+concurrently.
 """
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ TYPES = ("correct", "error", "hint", "response_time")
 SETTINGS = {"metrics.type_retention": " ".join(f"{name}=365d" for name in TYPES)}
 LONGEST_RESPONSE_MS = 600_000
 WINDOW_MS = 300_000
-TIMEOUT_S = 7_200 if IS_LONG else 300
+TIMEOUT_S = 3_600 if IS_LONG else 300
 
 Totals = dict[tuple[str, str], tuple[int, float]]
 """(number of metrics, sum) by (student, type)."""
@@ -57,6 +58,19 @@ def write_excerpt(path: Path, students: int, rows_of_each: int) -> None:
         if len(taken[row["Anon Student Id"]]) < rows_of_each:
             taken[row["Anon Student Id"]].append(row)
     rows = [row for student in list(taken.values())[:students] for row in student]
+    write_rows(path, rows)
+
+
+def write_quarters(folder: Path) -> list[Path]:
+    """Writes all rows into four files, in the order of their times."""
+    rows = sorted(rows_of(LOG), key=lambda row: row["First Transaction Time"])
+    paths = [folder / f"quarter-{number}.tsv.gz" for number in range(4)]
+    for number, path in enumerate(paths):
+        write_rows(path, rows[number * len(rows) // 4 : (number + 1) * len(rows) // 4])
+    return paths
+
+
+def write_rows(path: Path, rows: list[dict[str, str]]) -> None:
     with gzip.open(path, "wt", encoding="utf-8", newline="") as text:
         writer = csv.DictWriter(text, list(rows[0]), delimiter="\t")
         writer.writeheader()
@@ -152,17 +166,18 @@ async def test_metrics_of_real_students_reconcile_to_the_last_row_at_speed_60_an
     gaia_cluster: MakeCluster, tmp_path: Path
 ) -> None:
     cluster: Cluster = await asyncio.to_thread(gaia_cluster, 3, settings=SETTINGS)
-    logs = dict.fromkeys(EXCERPTS, LOG)
-    if not IS_LONG:
-        for speed, (students, rows) in EXCERPTS.items():
-            logs[speed] = tmp_path / f"log-{speed}.tsv.gz"
-            write_excerpt(logs[speed], students, rows)
+    if IS_LONG:
+        runs = [(LOG, 600), *((path, 60) for path in write_quarters(tmp_path))]
+    else:
+        runs = [(tmp_path / f"log-{speed}.tsv.gz", speed) for speed in EXCERPTS]
+        for path, speed in runs:
+            write_excerpt(path, *EXCERPTS[speed])
     async with cluster.client() as client, asyncio.TaskGroup() as group:
 
-        async def run(speed: int) -> None:
-            told = await asyncio.to_thread(replay, logs[speed], speed, cluster.addresses)
-            await reconcile(client, logs[speed], told, speed)
+        async def run(path: Path, speed: int) -> None:
+            told = await asyncio.to_thread(replay, path, speed, cluster.addresses)
+            await reconcile(client, path, told, speed)
 
-        for speed in logs:
-            group.create_task(run(speed))
+        for path, speed in runs:
+            group.create_task(run(path, speed))
     await cluster.aio.assert_equal_logs_and_hashes()

@@ -38,7 +38,6 @@ PARTS: Parts = {
         "e2e/test_node_package.py", "e2e/test_other_clients.py", "e2e/test_sdk_conformance.py",
     ),
     "endurance": ("e2e/test_endless_chat.py", "e2e/test_metrics_oracle.py"),
-    # One test, which exceeds the limit: it replays its log for an hour.
     "recorded-log": ("e2e/test_recorded_log.py",),
     "e2e-a-l": ("e2e/test_[a-l]*",),
     "e2e-rest": ("e2e/*",),
