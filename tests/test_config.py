@@ -223,5 +223,6 @@ def test_timers_are_held_for_one_start_and_never_with_an_engine(tmp_path):
     save_options(load({**FLAGS, "data_dir": str(tmp_path), "hold_timers": True}))
     assert "hold_timers" not in (tmp_path / FILE_NAME).read_text()
     streamed = {"node_id": "n1", "listen": "127.0.0.1:1", "engine": "nats://127.0.0.1", "cell": "a"}
+    assert not load(streamed).hold_timers
     with pytest.raises(ConfigError, match="--engine and --hold-timers exclude each other"):
         load({**streamed, "hold_timers": True})

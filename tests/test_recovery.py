@@ -11,7 +11,7 @@ from gaia.command.v1 import command_pb2
 from gaia_grpc import recovery
 from gaia_grpc.errors import ConfigError, NotFoundError, StartupError, StorageDamagedError
 from gaia_grpc.node.members.membership import decode_configuration
-from gaia_grpc.raft.types import EntryKind, Index, NodeId, SnapshotMeta, Term
+from gaia_grpc.raft.types import EntryKind, HardState, Index, NodeId, SnapshotMeta, Term, WriteBatch
 from gaia_grpc.recovery import back_up_directory, restore_directory, verify_backup
 from gaia_grpc.storage.backup_file import read_backup, write_backup
 from gaia_grpc.storage.directory import DataDirectory
@@ -134,3 +134,15 @@ def test_numbers_do_not_repeat_after_an_earlier_restore_with_a_wrong_clock(first
     lost = log.machine.calendar.number_floor + 10**9
     first, second = (recovery._number_floor(log.machine, log.now_ms + age) for age in (1, 60_000))
     assert lost < first < second - 10**7
+
+
+def test_a_log_that_ends_with_its_snapshot_gives_the_backup_that_term(tmp_path: Path) -> None:
+    machine, directory = Log().machine, DataDirectory.open(tmp_path / "n1", "n1")
+    meta = SnapshotMeta(Index(machine.applied_index), Term(7), b"")
+    writer = directory.snapshots.create(meta)
+    writer.write(b"".join(machine.encode()))
+    writer.commit()
+    directory.log.write([WriteBatch(1, HardState(Term(7), NodeId("n1"), meta.index), (), meta)])
+    directory.close()
+    back_up_directory(tmp_path / "n1", tmp_path / "backup")
+    assert recovery.read_meta(tmp_path / "backup").term == 7

@@ -14,9 +14,8 @@ from pathlib import Path
 import pytest
 from websockets.sync.client import connect
 
-from gaia_grpc.cli import demo_web, local_web
+from gaia_grpc.cli import local_web
 from gaia_grpc.cli.local_web import LocalPages
-from gaia_grpc.cli.main import main
 from gaia_grpc.client import connect_blocking
 from gaia_grpc.testing import Cluster, _companion, free_ports, peer_environment
 from tests.support.patience import PATIENCE_S
@@ -51,17 +50,6 @@ def test_without_the_extra_one_line_says_how_to_get_it(
         "no web pages: web pages need more packages: pip install 'gaia-grpc[web]'"
     ]
     pages.stop()
-
-
-@pytest.mark.parametrize("options", [[], ["--cluster", *NO_PEER]])
-def test_the_demo_reports_a_missing_extra_before_it_starts_anything(options, monkeypatch, capsys):
-    monkeypatch.delenv("GAIA_CLUSTER", raising=False)
-    monkeypatch.setitem(sys.modules, "uvicorn", None)
-    monkeypatch.setattr(demo_web, "hold_class", lambda *_: pytest.fail("the demo has started"))
-    assert main(["demo", "--web", *options]) == 1
-    printed = capsys.readouterr()
-    assert printed.out == ""
-    assert "pip install 'gaia-grpc[web]'" in printed.err
 
 
 def test_the_pages_of_a_secure_cluster_get_no_operators_file(tmp_path, monkeypatch):

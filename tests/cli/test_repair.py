@@ -3,22 +3,25 @@
 import json
 import shlex
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc import repair
+from gaia_grpc.cli import status
 from gaia_grpc.cli.commands import make_program
 from gaia_grpc.cli.main import main
-from gaia_grpc.cli.upkeep import stopped_peers
-from gaia_grpc.raft.types import EntryKind
+from gaia_grpc.cli.upkeep import doctor, stopped_peers
+from gaia_grpc.errors import StartupError, StorageDamagedError
+from gaia_grpc.raft.types import Entry, EntryKind
 from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.base.failure import command_failed
 from gaia_grpc.state.base.timers import Timers
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.storage.directory import DataDirectory
-from tests.state.harness import Log
+from tests.state.harness import Log, command
 from tests.support.buggy_peer import STUDENT, plant
 from tests.support.failed_log import HARMLESS, POISONED, TERM, FailedLog, files_of, stored
 from tests.support.ports import free_port
@@ -288,7 +291,8 @@ def test_the_doctor_waits_for_the_lock_and_says_nothing_of_a_running_peer(failed
 @pytest.mark.parametrize("lag", [0, 1])
 def test_the_doctor_warns_against_the_repair_if_a_peer_has_applied_the_entry(failed, lag):
     survivor = cluster_pb2.GetStatusResponse(applied_index=failed.add(**POISONED) - lag)
-    [finding] = stopped_peers.check_log(failed.store(), {"a": survivor, "b": None})
+    answers = {"a": survivor, "b": None, "c": cluster_pb2.GetStatusResponse(applied_index=1)}
+    [finding] = stopped_peers.check_log(failed.store(), answers)
     assert ("Don't repair" in finding.text) == (lag == 0)
 
 
@@ -304,3 +308,72 @@ def test_the_doctor_names_the_peers_that_hold_timers():
     assert list(stopped_peers.check_timers({"a": free, "c": None})) == []
     [finding] = stopped_peers.check_timers({"a": free, "b": held, "c": None})
     assert finding.line().startswith("FIX  timers: held at n2, so")
+
+
+def test_a_request_without_a_sender_is_said_to_have_none(failed, run):
+    index = failed.add(**POISONED)
+    failed.store()
+    assert "came from an unknown sender" in run(index)[1]
+
+
+@pytest.mark.parametrize("is_alone", [True, False])
+def test_after_a_schedules_run_it_prints_the_command_that_pauses_the_schedule(is_alone):
+    entry = command(run_schedule={"name": "night"}).SerializeToString()
+    if not is_alone:
+        entry = command(bundle={"commands": [entry]}).SerializeToString()
+    error = command_failed(1, "run_schedule", "", KeyError())
+    failure = repair.Failure(Entry(TERM, 1, EntryKind.COMMAND, entry), error)
+    assert failure.needs_held_timers
+    assert failure.removal_command == f"gaia schedules pause {'night' if is_alone else 'NAME'}"
+
+
+@pytest.mark.parametrize(
+    ("error", "pauses"),
+    [(StorageDamagedError("damaged"), 0), (StartupError("unreadable"), stopped_peers.ATTEMPTS - 1)],
+)
+def test_the_doctor_warns_of_a_log_that_it_cannot_read(tmp_path, monkeypatch, error, pauses):
+    (tmp_path / "raft.db").touch()
+    monkeypatch.setattr(repair, "find_failure", Mock(side_effect=error))
+    monkeypatch.setattr(stopped_peers, "time", clock := Mock())
+    [finding] = stopped_peers.check_log(tmp_path, {})
+    assert (finding.warning, finding.text) == (True, f"not checked: {error.message}")
+    assert clock.sleep.call_count == pauses
+
+
+def test_the_doctor_reports_held_timers_and_replays_no_log_while_the_cluster_serves(
+    failed, monkeypatch
+):
+    failed.add(**POISONED)
+    held = cluster_pb2.GetStatusResponse(node_id="n2", writable=True, holds_timers=True)
+    answers = {"127.0.0.1:1": None, "127.0.0.1:2": held}
+    monkeypatch.setattr(doctor, "peer_statuses", lambda *_: answers)
+    monkeypatch.setattr(doctor, "find_credentials", lambda _: None)
+    monkeypatch.setattr(doctor, "check_peers", lambda *_: ())
+    monkeypatch.setattr(doctor, "find_slow", lambda *_: pytest.fail("the timers are not reported"))
+    files = doctor.Files(failed.store(), None, b"", None)
+    findings = doctor._check_all(list(answers), files, "", 1)
+    assert next(findings).line().startswith("FIX  timers: held at n2")
+
+
+def test_the_status_names_the_peers_that_hold_timers(capsys):
+    peers = [
+        cluster_pb2.GetStatusResponse(node_id=name, holds_timers=name != "n2")
+        for name in ("n3", "n2", "n1")
+    ]
+    status._print_problems(peers, has_writer=False)
+    assert capsys.readouterr().out.startswith("TIMERS ARE HELD at n1, n3: ")
+
+
+def test_a_start_with_held_timers_says_if_the_saved_options_are_gone(tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr("gaia_grpc.common.stacks.print_stacks_on_signal", lambda: None)
+    assert main(["serve", "--data-dir", str(tmp_path), "--hold-timers"]) == 2
+    assert "has no saved options" in capsys.readouterr().err
+
+
+def test_the_variable_holds_timers_without_the_flag(tmp_path, monkeypatch):
+    monkeypatch.setattr("gaia_grpc.common.stacks.print_stacks_on_signal", lambda: None)
+    monkeypatch.setattr("gaia_grpc.server.process.run", run := Mock(return_value=0))
+    monkeypatch.setenv("GAIA_HOLD_TIMERS", "true")
+    words = ["--node-id", "n1", "--listen", "127.0.0.1:1", "--peer-listen", "127.0.0.1:2"]
+    assert main(["serve", *words, "--peer", "n1=127.0.0.1:2", "--data-dir", str(tmp_path)]) == 0
+    assert run.call_args.args[0].hold_timers

@@ -3,11 +3,13 @@
 import asyncio
 import gc
 import sys
+import weakref
 from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
 
+from gaia_grpc.client._handlers._django import max_ages_s
 from gaia_grpc.client._handlers._django_connection import WatchedConnection
 from gaia_grpc.client._handlers._threads import HandlerThread, ThreadPool
 from tests.support.virtual_cluster import pass_time
@@ -112,3 +114,34 @@ async def test_a_thread_that_was_taken_or_has_ended_checks_nothing(django, check
     pool.close()
     await pass_time(60)
     assert checks_s == []
+
+
+def test_a_dropped_error_of_a_query_frees_its_cursor_without_a_collection(django):
+    utils = {"__name__": "django.db.utils"}
+    exec("def execute(cursor):\n    error = LookupError()\n    raise error", utils)  # a cycle
+    wrapper = Mock(execute_wrappers=[])
+    WatchedConnection(wrapper)
+    [around] = wrapper.execute_wrappers
+    assert around(str.upper, "rows") == "ROWS"
+
+    def query(cursor):
+        try:
+            around(utils["execute"], cursor)
+        except LookupError:
+            return weakref.ref(cursor)
+        pytest.fail("the error was lost")
+
+    cursor = query(Cursor())  # a rewritten `assert` would keep the argument
+    assert cursor() is None
+
+
+def test_the_error_of_an_ended_transaction_keeps_no_connection(django):
+    wrapper, watched = watch(django)
+    wrapper.rollback_exc = LookupError(wrapper.make_cursor(Cursor()))
+    watched.leave_to_cursors()
+    assert list(django.connections) == ["default"]
+
+
+def test_a_worker_does_not_read_the_settings_of_a_django_that_is_not_configured(django):
+    django.settings.configured, django.settings.DATABASES = False, {"a": {"CONN_MAX_AGE": 5}}
+    assert max_ages_s() == set()

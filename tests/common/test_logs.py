@@ -175,3 +175,9 @@ def test_what_another_formatter_has_added_to_a_record_is_no_field() -> None:
     assert stream.getvalue().count("slow query") == 1
     assert "school=oak" in stream.getvalue()
     assert "asctime" not in stream.getvalue()
+
+
+def test_the_log_of_a_peer_omits_the_extra_fields_of_a_library() -> None:
+    stream = configure("info", "text")
+    logging.getLogger("library").warning("slow query", extra={"student": "Ana Berg"})
+    assert ("slow query" in stream.getvalue(), "Ana Berg" in stream.getvalue()) == (True, False)

@@ -336,3 +336,16 @@ def test_it_asks_about_a_lone_cell_under_a_heading_that_could_mean_the_whole_nam
     students = "Berg,Ana,a@x.org,8\nCole,Ben,b@x.org,7\nDiaz,Eva,e@x.org,7"
     found = read_class_list("", f"{header},Nota\n{students}\n{row},,,7".encode())
     assert found.question.heading == row
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Last name,Email\nBerg,a@x.org\nCole,\nDiaz,e@x.org",
+        "Name,First name,Last name,Email\n,Ana,Berg,a@x.org\nBen Cole,,,\n,Eva,Diaz,e@x.org",
+    ],
+    ids=["only family names", "a whole name among parts"],
+)
+def test_a_missing_address_raises_no_question_if_the_name_lacks_no_part(text):
+    found = read_class_list("", text.encode())
+    assert (len(found.names), found.question) == (3, None)

@@ -1,11 +1,12 @@
 """An entry that can't be applied explains itself without users' data, and timers can be held."""
 
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 import structlog
 
-from gaia_grpc.errors import ConfigurationRefusedError
+from gaia_grpc.errors import ConfigurationRefusedError, InvariantError
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.apply_failure import MAX_EXCEPTIONS
 from gaia_grpc.node.topics import TopicBoard
@@ -58,6 +59,11 @@ SHAPES = {
         "merged_calls": {"bodies": [encoded(**HARMLESS), encoded(**POISONED)], **MERGED},
         "client_id": STUDENT,
     },
+    "merged and signed": {
+        "merged_calls": {"bodies": [encoded(**HARMLESS), encoded(**POISONED)], **MERGED},
+        "client_id": "c-1",
+        "principal": STUDENT,
+    },
 }
 
 
@@ -95,6 +101,16 @@ def test_a_bug_after_the_command_is_logged_in_the_same_way(place, monkeypatch):
     assert (event["command"], "in bug" in event["exception"]) == ("advance_time", True)
 
 
+@pytest.mark.parametrize(("principal", "sender"), [("lms", "lms"), ("", "c-1")])
+def test_an_invariant_that_fails_after_the_command_has_its_text_and_the_sender(
+    principal, sender, monkeypatch
+):
+    log = Log()
+    monkeypatch.setattr(log.machine._tasks, "end_entry", Mock(side_effect=InvariantError("3 > 2")))
+    _, error = fail(log, **HARMLESS, principal=principal, client_id="c-1")
+    assert (error.sender, error.message.endswith("failed: 3 > 2")) == (sender, True)
+
+
 def test_an_unknown_command_is_logged_with_its_entry():
     event, _ = fail(Log())
     assert (event["command"], "in _decode" in event["exception"]) == ("unknown", True)
@@ -129,3 +145,14 @@ async def test_a_leader_that_holds_timers_fires_none_and_removes_no_peer(tmp_pat
             await driver.remove_peer(other, timeout_s=PATIENCE_S)
         assert engine.applier.machine.next_due_ms() == due_ms
         assert driver.status().holds_timers
+
+
+@pytest.mark.parametrize("is_held", [False, True])
+async def test_a_peer_warns_at_its_start_if_it_holds_timers(tmp_path, is_held):
+    cluster = LocalCluster(tmp_path, ("n1",))
+    config = cluster.config
+    cluster.config = lambda name: replace(config(name), hold_timers=is_held)
+    with structlog.testing.capture_logs() as events:
+        async with running(cluster):
+            await cluster.leader()
+    assert [each["event"] for each in events].count("timers_held") == is_held

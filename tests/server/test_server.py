@@ -366,6 +366,12 @@ def test_settings_that_no_peer_would_accept(tmp_path: Path) -> None:
         assert caught.value.message.startswith("--set ")
 
 
+def test_a_setting_with_too_many_decimals_is_refused_with_the_limit(tmp_path: Path) -> None:
+    (config,) = make_configs(tmp_path)
+    with pytest.raises(ConfigError, match="at most 15 decimals"):
+        PeerServer(replace(config, settings=(("task.retry_jitter", str(1 / 3)),)))
+
+
 def test_an_address_of_another_machine(tmp_path: Path) -> None:
     (config,) = make_configs(tmp_path)
     with pytest.raises(StartupError, match="can't be bound"):

@@ -66,6 +66,13 @@ async def test_the_status_names_a_stalled_write_and_each_member_that_stores_noth
     assert status.stalled_write_ms == 2_500
 
 
+@pytest.mark.twin_only
+async def test_the_status_says_whether_timers_are_held(peer):
+    for is_held in (True, False):
+        peer.node.set_status(holds_timers=is_held)
+        assert (await get_status(peer)).holds_timers == is_held
+
+
 async def test_a_hash_that_is_not_kept_is_out_of_range(peer: ServedPeer) -> None:
     failure = await failure_of(get_status(peer, at_index=99))
     assert failure.code is grpc.StatusCode.OUT_OF_RANGE

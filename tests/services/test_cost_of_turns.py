@@ -10,6 +10,7 @@ from gaia_grpc.app import Mailbox, Signal, sleep, step
 from gaia_grpc.client import current_job
 from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client._typed.waits._children import Children, Wait, end_ms_of
+from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.base.commands import LONG_FLOWS_LEVEL
 from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
@@ -126,6 +127,21 @@ async def test_a_retried_step_that_writes_something_else_costs_only_its_own_outp
     entries = await rig.node.log_entries(first, 1_000)
     # The retry rewrites the journal, which has the report once.
     assert sum(each.size_bytes for each in entries) < 1.5 * len(REPORT)
+
+
+async def test_a_task_that_has_never_waited_tries_no_checksum(rig, monkeypatch):
+    async def write(tasks, task, data, real=TasksApi.write, **options):
+        rig.calls["checksums" if options["skipped_crc32"] is not None else "writes"] += 1
+        return await real(tasks, task, data, **options)
+
+    @rig.app.task("report")
+    async def report(_: None) -> None:
+        current_job().write(REPORT)
+
+    monkeypatch.setattr(TasksApi, "write", write)
+    async with rig.worker():
+        await rig.run(report, None)
+    assert rig.calls == {"writes": 1}
 
 
 @pytest.mark.parametrize("cause", ["other bytes", "old level"])

@@ -2,6 +2,7 @@
 
 import asyncio
 from dataclasses import replace
+from unittest.mock import AsyncMock, Mock
 
 import grpc
 import pytest
@@ -74,6 +75,28 @@ async def test_the_leader_runs_a_schedule(peer, client):
     assert (await client.schedules.resume("job")).schedule.status.next_times
     await client.schedules.delete("job")
     assert [each async for each in client.schedules.list()] == []
+
+
+@pytest.mark.twin_only
+@pytest.mark.parametrize(
+    "state", [{"holds_timers": True}, {"leader_id": "n2"}, {"writable": False}]
+)
+async def test_only_a_leader_that_can_write_and_holds_no_timers_runs_a_schedule(
+    peer, client, monkeypatch, state
+):
+    planned, paused = AsyncMock(), asyncio.Event()
+
+    async def pause(_):
+        paused.set()
+        await asyncio.Event().wait()
+
+    await client.schedules.put("job", "report", every=60)
+    monkeypatch.setattr(schedule_runner, "plan_run", planned)
+    monkeypatch.setattr(schedule_runner, "asyncio", Mock(wraps=asyncio, sleep=pause))
+    peer.node.set_status(**state)
+    await peer.node.let_pass(60_000)
+    await asyncio.wait_for(paused.wait(), TIMEOUT_S)
+    assert not planned.called
 
 
 @pytest.mark.twin_only

@@ -19,6 +19,7 @@ from gaia_grpc.state.base.settings import (
     parse_retentions,
     parse_setting,
     parse_value,
+    rounded_for_apply,
 )
 from tests.state.harness import Log
 from tests.state.snapshots import restored, whole_snapshot
@@ -152,6 +153,12 @@ def test_every_setting_is_read_as_it_is_written_at_its_bounds() -> None:
 def test_a_stored_setting_that_no_peer_accepts_is_refused(name: str, text: str) -> None:
     with pytest.raises(InvalidArgumentError, match=name):
         Settings().changed([(name, text)], version=1, stored=True)
+
+
+def test_neither_a_short_number_nor_a_word_has_too_many_digits() -> None:
+    for text in ("0.25", "much"):
+        check_digits([("task.retry_jitter", text)])
+        assert rounded_for_apply("task.retry_jitter", text) == text
 
 
 @pytest.mark.parametrize("text", ["0.3333333333333333", "1e-100"])

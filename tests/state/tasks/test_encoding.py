@@ -8,6 +8,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.limits.usage import NOTHING, Amount
 from gaia_grpc.state.requests.task_texts import tasks_with_text
+from gaia_grpc.state.tasks.codec import decode_task, encode_task
 from gaia_grpc.state.tasks.encoding import (
     encode_completions,
     encode_headers,
@@ -15,7 +16,7 @@ from gaia_grpc.state.tasks.encoding import (
 )
 from gaia_grpc.state.tasks.optional_fields import TaskExtra
 from gaia_grpc.state.tasks.planned import Planned
-from gaia_grpc.state.tasks.record import CLAIMED, OPEN_STATES, Share, Task, task_id_of
+from gaia_grpc.state.tasks.record import CLAIMED, OPEN_STATES, RareFields, Share, Task, task_id_of
 from tests.state.harness import START_MS, Log
 from tests.state.snapshot_checks import merged_calls, restored, whole
 
@@ -189,3 +190,12 @@ def test_the_outcome_of_a_numbered_call_ends_after_one_of_its_tasks_was_erased(k
     assert requests.size_bytes() == restored(whole(log.machine))._requests.size_bytes()
     log.advance(3_600_000)
     assert requests.size_bytes() == 0
+
+
+def test_a_snapshot_keeps_each_rare_field_of_a_task():
+    log = Log()
+    log.enqueue()
+    [task] = log.tasks()._store.after(0)
+    examples = {bool: lambda _: True, int: int, str: str, bytes: bytes}
+    task.rare = RareFields(*(examples[type(each)](at) for at, each in enumerate(RareFields(), 1)))
+    assert decode_task(encode_task(task.number, task, None))[0].rare == task.rare

@@ -9,7 +9,7 @@ from gaia_grpc.state.tasks import dependencies, enqueue, rounds, signals
 from gaia_grpc.state.tasks.memory import task_bytes
 from gaia_grpc.state.tasks.record import task_number_of
 from tests.state.base.test_frozen import check_unchanged_by
-from tests.state.snapshot_checks import restored, whole
+from tests.state.snapshot_checks import DIGEST, restored, whole
 from tests.state.tasks.flows import bulk
 from tests.state.tasks.queue_model.jobs import INTERVAL_MS
 from tests.state.tasks.small_queue import fill, is_kept, run
@@ -137,6 +137,7 @@ def test_a_snapshot_in_progress_keeps_the_old_round(log):
 
 def test_an_awaited_signal_then_looks_like_an_early_one_and_no_other_child_is_a_signal(log):
     log.add_wait(flow := log.begin())
+    log.advance(5)
     log.send(flow.task_id)
     log.spawn(flow, 1, idempotency_key="part//signal")
     log.complete(log.take("part"), result=b"done")
@@ -431,3 +432,62 @@ def test_nothing_grows_with_the_rounds_beyond_its_retention():
     assert sizes[2][0] < 1.02 * sizes[1][0]  # numbers get longer
     assert log.task(flow.task_id).state == task_pb2.TASK_STATE_CLAIMED
     log.check_indexes()
+
+
+def test_a_restart_keeps_the_readers_offsets_and_the_output_of_earlier_rounds():
+    log = RoundLog(("task.max_output_kib", "1"))
+    write(log, flow := log.begin(), 0, bytes(600))
+    write(log, flow := log.next_round(flow), 0, b"one")
+    flow = log.next_round(flow)
+    log.machine = restored(whole(log.machine))
+    log.do(extend_claim=log.held(flow, checkpoint=b"steps"))
+    log.fail(flow)
+    piece = read(log, flow := log.take("flow"))
+    assert (flow.kept_output_bytes, piece.offset, piece.data) == (3, 600, b"one")
+
+
+def test_the_child_of_a_cancelled_flow_is_not_told_of_a_new_round(log):
+    log.spawn(flow := log.next_round(log.begin()), 1)
+    log.do(cancel_task={"task_id": flow.task_id})
+    [child] = log.children(flow.task_id).tasks
+    assert log.task(child.task_id).last_error.endswith("has failed or was cancelled")
+
+
+def test_a_child_that_a_requeue_discards_is_not_told_of_a_new_round(log):
+    log.spawn(flow := log.begin(), 1)
+    child = log.take("part")
+    log.fail(flow, permanent=True)
+    log.do(requeue_task={"task_id": child.task_id})
+    log.do(requeue_task={"task_id": flow.task_id, "from_start": True})
+    assert log.task(child.task_id).last_error.endswith("has failed or was cancelled")
+
+
+def test_the_first_round_has_the_scope_that_earlier_releases_have_stored(log):
+    log.spawn(flow := log.begin(), 1)
+    [_, child] = log.tasks()._store.after(0)
+    assert child.key == (f"\0{task_number_of(flow.task_id)} 0", "0")
+
+
+def test_a_requeue_from_the_start_gives_no_round_to_a_task_that_had_none(log):
+    log.cancel_and_requeue(log.begin().task_id, from_start=True)
+    assert log.take("flow").round == 0
+
+
+def test_the_first_round_counts_from_the_creation_of_the_task(log):
+    task_id = log.enqueue("flow", delay_ms=300)
+    log.advance(300)
+    log.end_round(log.take("flow"))
+    log.advance(ROUND_MS - 301)
+    assert log.state(task_id) == "SCHEDULED"
+    log.advance(1)
+    assert log.state(task_id) == "PENDING"
+
+
+def test_a_round_ends_although_the_table_of_requests_is_full():
+    log = RoundLog(("request.max_entries", "1"))
+    flow, named = log.begin(), {"client_id": "app", "request_digest": DIGEST}
+    body = {"tasks": [{"task_type": "other"}]}
+    log.do(enqueue_tasks=body, request_id="first", **named)
+    assert log.refuse(enqueue_tasks=body, request_id="next", **named).reason == "REQUEST_TABLE_FULL"
+    log.do(continue_as_new=log.held(flow), request_id="last", **named)
+    assert log.task(flow.task_id).round == 1

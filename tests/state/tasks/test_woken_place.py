@@ -222,3 +222,12 @@ def test_a_flow_that_waited_at_the_level_before_loses_its_age():
     log.do(raise_feature_level={"level": FEATURE_LEVEL})
     log.advance(1)
     assert age_of(log, flow) == 0
+
+
+def test_a_retry_keeps_its_place_although_a_wait_has_ended_during_the_attempt(log):
+    flow, first = log.begin(), log.enqueue("flow")
+    log.add_wait(flow)
+    log.send(flow.task_id)
+    log.fail(flow)
+    log.advance(10_000)
+    assert claim_all(log) == [flow.task_id, first]
