@@ -491,3 +491,17 @@ def test_a_round_ends_although_the_table_of_requests_is_full():
     assert log.refuse(enqueue_tasks=body, request_id="next", **named).reason == "REQUEST_TABLE_FULL"
     log.do(continue_as_new=log.held(flow), request_id="last", **named)
     assert log.task(flow.task_id).round == 1
+
+
+def test_children_are_still_cancelled_after_their_flow_has_expired(monkeypatch):
+    monkeypatch.setattr(dependencies, "DEPENDENTS_PER_ENTRY", 1)
+    monkeypatch.setattr(dependencies, "CHILDREN_PER_ENTRY", 1)
+    log = RoundLog(("task.retention", "1m"))
+    log.spawn(flow := log.next_round(log.begin()), 9)
+    oldest_id = log.children(flow.task_id).tasks[0].task_id
+    log.apply_fields(cancel_task={"task_id": flow.task_id})
+    log.now_ms += 61_000
+    for _ in range(10):
+        log.advance(1)
+    assert not is_kept(log, flow.task_id)
+    assert log.task(oldest_id).last_error.endswith("has failed or was cancelled")
