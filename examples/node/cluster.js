@@ -91,6 +91,33 @@ async function recover(error, used, pauseMs = 200) {
 }
 
 /**
+ * Makes one attempt. grpc-js has no timeout for connecting, and a load balancer may have chosen a
+ * frozen peer. So an attempt with a long deadline gives up early if it has no connection.
+ * @param {any} used
+ * @param {string} method
+ * @param {object} request
+ * @param {number} deadlineMs
+ */
+function attempt(used, method, request, deadlineMs) {
+  const connectMs = Math.max(DEADLINE_MS, deadlineMs / 4);
+  return new Promise((resolve, reject) => {
+    /** @type {grpc.requestCallback<object>} */
+    const end = (error, response) => {
+      clearTimeout(timer);
+      return error ? reject(error) : resolve(response);
+    };
+    const sent = used[method](request, metadata, { deadline: Date.now() + deadlineMs }, end);
+    const timer = setTimeout(() => {
+      const state = used.getChannel().getConnectivityState(false);
+      if (state !== grpc.connectivityState.CONNECTING) return;
+      const message = `no connection within ${connectMs} ms`;
+      reject({ code: grpc.status.DEADLINE_EXCEEDED, message });
+      sent.cancel();
+    }, connectMs);
+  });
+}
+
+/**
  * Repeats a call until it has a response or a refusal.
  * @param {string} method
  * @param {object | (() => object)} request a function makes it anew for each attempt
@@ -103,11 +130,7 @@ export async function call(method, request) {
     const used = client;
     const sent = typeof request === "function" ? request() : request;
     try {
-      return await new Promise((resolve, reject) => {
-        /** @type {grpc.requestCallback<object>} */
-        const end = (error, response) => (error ? reject(error) : resolve(response));
-        used[method](sent, metadata, { deadline: Date.now() + deadlineMs }, end);
-      });
+      return await attempt(used, method, sent, deadlineMs);
     } catch (/** @type {any} */ error) {
       // The response may be large, and the line slow.
       const isLate = error.code === grpc.status.DEADLINE_EXCEEDED;

@@ -7,6 +7,7 @@ import itertools
 import json
 import os
 import shutil
+import socket
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -207,6 +208,27 @@ async def test_the_examples_in_node_use_a_secure_cluster(credentials: str) -> No
         worker.terminate()
         sender.stdin.close()
         assert (await worker.wait(), await sender.wait()) == (0, 0)
+
+
+@pytest.mark.usefixtures("node_modules")
+async def test_the_example_in_node_spends_no_long_deadline_on_connecting() -> None:
+    """The port accepts but never responds, like a load balancer that chooses a frozen peer."""
+    program = 'import { call } from "./cluster.js"; await call("ClaimTasks", {});'
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        caller = await asyncio.create_subprocess_exec(
+            *("node", "--input-type=module", "--eval", program),
+            cwd=EXAMPLES / "node",
+            env=peer_environment({"GAIA_CLUSTER": f"127.0.0.1:{silent.getsockname()[1]}"}),
+            stderr=subprocess.PIPE,
+        )
+        try:
+            async with asyncio.timeout(PATIENCE_S):
+                first, second = [await caller.stderr.readline() for _ in range(2)]
+        finally:
+            caller.kill()
+            await caller.wait()
+    assert first.startswith(b"trying again: ")
+    assert second == b"trying again: no connection within 3000 ms\n"
 
 
 @pytest.mark.parametrize("language", few(["node", "python", "go"], 1))
