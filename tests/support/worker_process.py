@@ -13,6 +13,8 @@ from gaia_grpc.testing.process import peer_environment
 from tests.support.patience import PATIENCE_S
 
 ENDED = (task_pb2.TASK_STATE_COMPLETED, task_pb2.TASK_STATE_FAILED, task_pb2.TASK_STATE_CANCELLED)
+MAX_UNREAD_BYTES = 1 << 26
+"""With asyncio's default, a hundred tracebacks that a test has not read yet block the worker."""
 
 
 class WorkerProcess:
@@ -45,6 +47,7 @@ async def worker_process(cluster, *arguments, cwd=None, until=READY, **variables
         *("--cluster", ",".join(cluster.addresses)),
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.STDOUT,
+        limit=MAX_UNREAD_BYTES,
         cwd=cwd,
         env=peer_environment(variables),
     )
