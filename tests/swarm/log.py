@@ -61,6 +61,9 @@ class Log:
     def setting_ms(self, name):
         return self.machine._context.settings.milliseconds(name)
 
+    def setting_number(self, name):
+        return self.machine._context.settings.number(name)
+
     # --- entries
 
     def do(self, **fields):

@@ -2,6 +2,7 @@
 
 import zlib
 
+from gaia_grpc.state.detector.severity import USUAL_RATE
 from tests.swarm.choices import LAST_MS, MAX64, TIMES, D, H, S
 from tests.swarm.users.names import Names
 
@@ -17,11 +18,22 @@ class Metrics(Names):
         super().__init__(plan, log)
         self.sequences, self.batches = {}, []
 
+    def has_endless_episodes(self):
+        """Returns whether an exit threshold is so low that a silent student stays above it.
+
+        A replayed timeline then evaluates each 5 s of a gap, as docs/background/detector.md says.
+        Each entry is bounded, but a gap of years would look like an endless loop.
+        """
+        names = (f"detector.{each}_exit" for each in ("low", "medium", "high", "critical"))
+        return min(map(self.log.setting_number, names)) <= USUAL_RATE
+
     def batch(self):
         if self.batches and self.rarely("resend"):
             return self.one(self.batches[-6:])
         classroom_id = self.classroom_id() if self.mostly("in class") else ""
         student_id, timeline_id = self.student_id(classroom_id), self.timeline_id()
+        if timeline_id and self.has_endless_episodes():
+            timeline_id = ""
         if self.mostly("own class") and classroom_id in ("c1", "c2"):
             classroom_id = "c2" if student_id == "s5" else "c1"
         now_ms = self.log.wall_ms
