@@ -27,7 +27,7 @@ LIMIT_S = 45
 
 
 @pytest.fixture(scope="module")
-def cluster():
+def cluster(transport):
     with InjuredCluster(3, settings=PATIENT) as cluster:
         yield cluster
 

@@ -24,7 +24,7 @@ def flags(tmp_path_factory):
 
 
 @pytest.fixture(scope="module")
-def cluster(flags):
+def cluster(flags, transport):
     variables = {each: {"SLOW_PEER_FLAG": str(flags / each)} for each in NODES}
     with Cluster(3, program=("-m", "tests.support.slow_peer"), environment_of=variables) as cluster:
         yield cluster
