@@ -1,4 +1,4 @@
-"""What a flow waits for: its children, sleeps, signals and messages.
+"""Starts and reads the children, sleeps, signals and messages that a flow waits for.
 
 _children.py   starts and cancels the children of a flow, and reads their outcomes
 _mailboxes.py  how far a run has read each mailbox
