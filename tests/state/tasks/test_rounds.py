@@ -4,10 +4,12 @@ import pytest
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.common.task_parts import PARENT_ENDED, ROUND_MS
+from gaia_grpc.common.task_parts import PARENT_ENDED, ROUND_MS, message_key
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, TASK_SCHOOL_LEVEL
 from gaia_grpc.state.tasks import dependencies, enqueue, rounds, signals
 from gaia_grpc.state.tasks.memory import task_bytes
 from gaia_grpc.state.tasks.record import task_number_of
+from gaia_grpc.state.tasks.store import RESCOPE_US
 from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.snapshot_checks import DIGEST, restored, whole
 from tests.state.tasks.flows import bulk
@@ -189,6 +191,26 @@ def test_an_id_is_known_for_the_retention_and_an_unread_message_for_ever():
     assert [log.post(flow.task_id, each) for each in "ab"] == ["stored", "existing"]
     log.next_round(flow, chat=2)
     log.check_indexes()
+
+
+def test_a_task_whose_key_is_from_before_schools_is_no_read_message():
+    log = RoundLog(level=TASK_SCHOOL_LEVEL - 1)
+    log.enqueue("other", idempotency_key=message_key("chat", "a"))
+    log.do(raise_feature_level={"level": FEATURE_LEVEL})
+    assert log.post(log.enqueue("flow"), "a") == "stored"
+
+
+@pytest.mark.parametrize("read_count", [0, 3])
+def test_read_and_carried_messages_count_as_work_of_the_entry(read_count):
+    def work_of_ending_us(message_count):
+        log = RoundLog()
+        flow = log.begin()
+        for number in range(message_count):
+            log.post(flow.task_id, f"m{number}")
+        assert not log.end_round(flow, chat=min(read_count, message_count))
+        return log.machine._context.work.spent_us
+
+    assert work_of_ending_us(3) >= work_of_ending_us(1) + 2 * RESCOPE_US
 
 
 def test_unfinished_children_are_cancelled_in_steps(log, monkeypatch):

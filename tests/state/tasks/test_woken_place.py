@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, LONG_FLOWS_LEVEL
+from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, FEATURE_LEVEL, LONG_FLOWS_LEVEL
 from gaia_grpc.state.tasks import children, rounds
 from tests.state.snapshot_checks import check_frozen, check_restored, rest_of, whole
 from tests.state.tasks.queue_model.jobs import INTERVAL_MS, TICK_MS
@@ -222,6 +222,30 @@ def test_a_flow_that_waited_at_the_level_before_loses_its_age():
     log.do(raise_feature_level={"level": FEATURE_LEVEL})
     log.advance(1)
     assert age_of(log, flow) == 0
+
+
+def test_a_flow_above_that_lost_its_age_at_level_30_gets_none_from_a_woken_child():
+    log = WaitLog(level=CONVERSATION_LEVEL)
+    start_map(log, outer := old_flow(log), "flow")
+    log.suspend(outer)
+    inner = sleep(log, log.take("flow"), "first")
+    log.do(raise_feature_level={"level": FEATURE_LEVEL})
+    inner = sleep(log, inner, "second")
+    log.advance(2 * INTERVAL_MS)
+    log.complete(inner)
+    assert (log.state(outer.task_id), age_of(log, outer)) == ("PENDING", 0)
+
+
+def test_the_descendants_that_a_woken_flow_examines_count_as_work_of_the_entry():
+    def work_of_waking_us(child_count):
+        log = WaitLog()
+        log.add_wait(flow := log.begin())
+        start_map(log, flow, "part", child_count)
+        log.suspend(flow)
+        log.send(flow.task_id)
+        return log.machine._context.work.spent_us
+
+    assert work_of_waking_us(1 + 10 * children.DESCENDANTS_PER_US) == work_of_waking_us(1) + 10
 
 
 def test_a_retry_keeps_its_place_although_a_wait_has_ended_during_the_attempt(log):
