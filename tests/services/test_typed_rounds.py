@@ -4,6 +4,7 @@ The peer's clock stands still. So a flow that reads no message lets its round's 
 """
 
 import asyncio
+from contextlib import suppress
 from unittest.mock import AsyncMock
 
 import pytest
@@ -12,7 +13,7 @@ from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_SCHEDULED
 from gaia_grpc.app import App, Mailbox, patched, sleep, step
 from gaia_grpc.client import Release, Retry, Usage, current_job
 from gaia_grpc.client._tasks._output_writer import MIN_SKIPPED_BYTES
-from gaia_grpc.client._typed.api import _check
+from gaia_grpc.client._typed.api import _check, _signals
 from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client._typed.waits._children import NO_LONGER_FITS, Wait
 from gaia_grpc.client.tasks import TasksApi
@@ -380,6 +381,60 @@ async def test_a_message_that_only_a_stopped_run_has_read_in_a_race_goes_to_the_
     async with rig.worker():
         assert await batches.handle(task.task_id).result(timeout=TIMEOUT_S) == [[], ["late"]]
     assert rig.calls["runs"] == 3
+
+
+@pytest.mark.parametrize(
+    ("reader", "has_error"), [("function", False), ("function", True), ("branch", False)]
+)
+async def test_unchanged_code_may_read_fewer_messages_if_a_step_ends_sooner_after_a_stop(
+    rig, monkeypatch, reader, has_error
+):
+    """The first run reads all messages during the step, and stops with an empty journal.
+
+    In the second, the step ends while the function is in `next`, or a branch is between two calls.
+    """
+
+    async def model() -> None:
+        await is_held.wait()
+        if has_error:
+            raise ConnectionError
+
+    async def hold_until_step_ends(place):
+        if place == reader and len(steps) == 2:
+            is_held.set()
+            await asyncio.wait(steps[-1:])
+
+    async def slow_wait(*arguments, real=_signals._wait):
+        found = await real(*arguments)
+        await hold_until_step_ends("function")
+        return found
+
+    async def collect(batch):
+        while not steps[-1].done():
+            batch.append(await inbox.next(timeout=DAY_S))
+            if len(batch) == 3:
+                has_read_all.set()
+            await hold_until_step_ends("branch")
+
+    @rig.app.flow("batches")
+    async def batches(first: list[str] | None) -> list[list[str]]:
+        if first is not None:
+            return [first, [await inbox.next(timeout=DAY_S) for _ in range(2)]]
+        steps.append(asyncio.create_task(step("model", model)))
+        collecting = collect(batch := [])
+        await (asyncio.create_task(collecting) if reader == "branch" else collecting)
+        with suppress(ConnectionError):
+            await steps[-1]
+        return batches.continue_as_new(batch)
+
+    steps, has_read_all, is_held = [], asyncio.Event(), asyncio.Event()
+    monkeypatch.setattr(_signals, "_wait", slow_wait)
+    await send(rig, task := await rig.start(batches, None), *"abc")
+    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
+        await has_read_all.wait()
+    async with rig.worker():
+        rounds = await batches.handle(task.task_id).result(timeout=TIMEOUT_S)
+    assert rounds == [["a"], ["b", "c"]]
 
 
 async def test_a_retry_may_continue_after_a_new_step_without_the_map_of_the_first_attempt(rig):

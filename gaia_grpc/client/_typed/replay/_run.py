@@ -162,7 +162,7 @@ class Run:
         self._stop_branches()  # or an open wait would end the run during these calls
         await children.wait_for_requests()
         continues = isinstance(result, _NextRound)
-        if continues and await self._fit.was_further(mailboxes.read_counts, mailboxes.overtaken):
+        if continues and await self._fit.was_further(mailboxes.read_counts, mailboxes.raced):
             raise Fail(HAD_PASSED, error_type="StepChanged")
         await self._fit.report_skipped(is_complete=True)
         if not continues:
@@ -178,8 +178,12 @@ class Run:
         """
         if self.mailboxes is None or _scope.get().steps:
             raise Fail(IS_MISPLACED)
-        in_main = running_task() is self._ending.main
+        in_main = not self.is_in_branch()
         return self.round_end.prepare(payload, self.mailboxes.read_counts, in_main=in_main)
+
+    def is_in_branch(self) -> bool:
+        """Returns whether the caller runs in another asyncio task than the flow's function."""
+        return running_task() is not self._ending.main
 
     def _cancel_abandoned_maps(self, children: Children) -> None:
         """The function may have returned before the losers of its race saw their cancellation."""
@@ -431,8 +435,6 @@ class Run:
                         await self._take_turn(call)
                 raise
             scope.names.append(name)
-            if self.mailboxes is not None:
-                self.mailboxes.note_return(name)
         except BaseException as error:
             self._names.discard(name)
             if call.entry is not None:
@@ -442,6 +444,8 @@ class Run:
         finally:
             scope.order.end(call)
             self._ending.discard([call])
+            if self.mailboxes is not None:
+                self.mailboxes.note_end(name)
 
     async def _admit(self, name: str, scope: _Scope) -> None:
         if str(name).endswith("//signal"):  # a loop may cancel its wait, and begin it again

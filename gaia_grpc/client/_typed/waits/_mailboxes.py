@@ -30,8 +30,8 @@ class _Position:
     """Waits for the next message so far."""
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Concurrent readers take turns, so that each message goes to one of them."""
-    is_overtaken: bool = False
-    """Whether a step, map or other wait has returned during a call of `next`."""
+    is_raced: bool = False
+    """Whether a branch has called `next`, or a step, map or other wait has ended during a call."""
 
     def advance(self, size_bytes: int) -> None:
         self.read_count += 1
@@ -54,22 +54,25 @@ class MailboxReaders:
         return {name: each.read_count for name, each in self._positions.items()}
 
     @property
-    def overtaken(self) -> set[str]:
+    def raced(self) -> set[str]:
         """The mailboxes of which an earlier run may have read more, in another order."""
-        return {name for name, each in self._positions.items() if each.is_overtaken}
+        return {name for name, each in self._positions.items() if each.is_raced}
 
-    def note_return(self, call_name: str) -> None:
-        """Notes that this call has returned before the open calls of `next`."""
+    def note_end(self, call_name: str) -> None:
+        """Notes that this call has ended before the open calls of `next`."""
         for name, each in self._positions.items():
             if each.lock.locked() and not call_name.startswith(f"{name}/"):
-                each.is_overtaken = True
+                each.is_raced = True
 
-    async def next(self, mailbox: str, perform: Callable[[Wait], Awaitable[Task]]) -> Task:
+    async def next(
+        self, mailbox: str, perform: Callable[[Wait], Awaitable[Task]], *, in_branch: bool
+    ) -> Task:
         """Returns the next message, or the wait that has ended without one.
 
         A message counts as read only once this returns, so a cancelled call loses none.
         """
         position = self._positions[mailbox]
+        position.is_raced |= in_branch  # the function may stop a branch between any two calls
         async with position.lock:
             wait = Wait("", "", mailbox, position.read_count, position.wait_count)
             if (wait.read_count, wait.wait_index) == (position.warning_index, 0):
