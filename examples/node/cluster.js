@@ -92,7 +92,8 @@ async function recover(error, used, pauseMs = 200) {
 
 /**
  * Makes one attempt. grpc-js has no timeout for connecting, and a load balancer may have chosen a
- * frozen peer. So an attempt with a long deadline gives up early if it has no connection.
+ * frozen peer. So an attempt with a long deadline gives up early if it has no connection. The
+ * longest does not, so that a very slow line still connects.
  * @param {any} used
  * @param {string} method
  * @param {object} request
@@ -109,7 +110,7 @@ function attempt(used, method, request, deadlineMs) {
     const sent = used[method](request, metadata, { deadline: Date.now() + deadlineMs }, end);
     const timer = setTimeout(() => {
       const state = used.getChannel().getConnectivityState(false);
-      if (state !== grpc.connectivityState.CONNECTING) return;
+      if (state !== grpc.connectivityState.CONNECTING || deadlineMs === MAX_DEADLINE_MS) return;
       const message = `no connection within ${connectMs} ms`;
       reject({ code: grpc.status.DEADLINE_EXCEEDED, message });
       sent.cancel();

@@ -11,7 +11,7 @@ import socket
 import subprocess
 import sys
 from collections.abc import Iterator
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 from typing import Any
 
@@ -210,8 +210,8 @@ async def test_the_examples_in_node_use_a_secure_cluster(credentials: str) -> No
         assert (await worker.wait(), await sender.wait()) == (0, 0)
 
 
-@pytest.mark.usefixtures("node_modules")
-async def test_the_example_in_node_spends_no_long_deadline_on_connecting() -> None:
+@asynccontextmanager
+async def node_call_to_silent_port():
     """The port accepts but never responds, like a load balancer that chooses a frozen peer."""
     program = 'import { call } from "./cluster.js"; await call("ClaimTasks", {});'
     with socket.create_server(("127.0.0.1", 0)) as silent:
@@ -222,13 +222,27 @@ async def test_the_example_in_node_spends_no_long_deadline_on_connecting() -> No
             stderr=subprocess.PIPE,
         )
         try:
-            async with asyncio.timeout(PATIENCE_S):
-                first, second = [await caller.stderr.readline() for _ in range(2)]
+            yield caller
         finally:
             caller.kill()
             await caller.wait()
+
+
+@pytest.mark.usefixtures("node_modules")
+async def test_the_example_in_node_spends_no_long_deadline_on_connecting() -> None:
+    async with node_call_to_silent_port() as caller, asyncio.timeout(PATIENCE_S):
+        first, second = [await caller.stderr.readline() for _ in range(2)]
     assert first.startswith(b"trying again: ")
     assert second == b"trying again: no connection within 3000 ms\n"
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("node_modules")
+async def test_the_example_in_node_spends_its_longest_deadline_on_connecting() -> None:
+    """Otherwise it could never use a line on which connecting takes over 15 s."""
+    async with node_call_to_silent_port() as caller, asyncio.timeout(2 * PATIENCE_S + 60):
+        *_, fourth = [await caller.stderr.readline() for _ in range(4)]
+    assert b"Deadline exceeded after" in fourth
 
 
 @pytest.mark.parametrize("language", few(["node", "python", "go"], 1))
