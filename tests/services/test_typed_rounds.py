@@ -5,6 +5,7 @@ The peer's clock stands still. So a flow that reads no message lets its round's 
 
 import asyncio
 from contextlib import suppress
+from functools import partial
 from unittest.mock import AsyncMock
 
 import pytest
@@ -13,7 +14,7 @@ from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_SCHEDULED
 from gaia_grpc.app import App, Mailbox, patched, sleep, step
 from gaia_grpc.client import Release, Retry, Usage, current_job
 from gaia_grpc.client._tasks._output_writer import MIN_SKIPPED_BYTES
-from gaia_grpc.client._typed.api import _check, _signals
+from gaia_grpc.client._typed.api import _check
 from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client._typed.waits._children import NO_LONGER_FITS, Wait
 from gaia_grpc.client.tasks import TasksApi
@@ -260,6 +261,26 @@ async def test_a_chat_that_has_got_beyond_a_new_call_fails_and_loses_nothing(rig
     assert rig.calls == dict.fromkeys("abcdef", 1)
 
 
+async def test_concurrent_steps_that_are_only_replayed_hide_no_repeated_message(rig):
+    async def summarize() -> None:
+        await asyncio.gather(step("first half", int), step("second half", int))
+
+    async def checks(turn, bound=None):
+        await asyncio.gather(step(f"spelling-{turn}", int), step(f"content-{turn}", int))
+        if turn == bound:
+            await step("summary", summarize)
+        return turn == bound
+
+    await send(rig, task := await rig.start(deploy_chat(rig, checks), []), *"abcd")
+    async with rig.worker():
+        await blocked(rig, task.task_id)
+    chat = deploy_chat(rig, partial(checks, bound=2))
+    await send(rig, task, "bye")
+    async with rig.worker():
+        with pytest.raises(TaskFailedError, match="had already got beyond"):
+            await chat.handle(task.task_id).result(timeout=TIMEOUT_S)
+
+
 @pytest.mark.parametrize(("work", "last"), [("step", 3), ("map", 3), ("both", 1), ("map", 1)])
 async def test_a_loop_without_messages_does_not_repeat_its_work_either(rig, work, last):
     def deploy(bound):
@@ -384,57 +405,54 @@ async def test_a_message_that_only_a_stopped_run_has_read_in_a_race_goes_to_the_
 
 
 @pytest.mark.parametrize(
-    ("reader", "has_error"), [("function", False), ("function", True), ("branch", False)]
+    ("reader", "read_count", "has_error"),
+    [("function", 1, False), ("function", 1, True), ("branch", 0, False), ("branch", 1, False)],
 )
 async def test_unchanged_code_may_read_fewer_messages_if_a_step_ends_sooner_after_a_stop(
-    rig, monkeypatch, reader, has_error
+    rig, reader, read_count, has_error
 ):
-    """The first run reads all messages during the step, and stops with an empty journal.
-
-    In the second, the step ends while the function is in `next`, or a branch is between two calls.
-    """
+    """The first run reads all messages during the step. In the second, it ends after fewer."""
 
     async def model() -> None:
-        await is_held.wait()
+        await may_end.wait()
         if has_error:
             raise ConnectionError
 
-    async def hold_until_step_ends(place):
-        if place == reader and len(steps) == 2:
-            is_held.set()
-            await asyncio.wait(steps[-1:])
-
-    async def slow_wait(*arguments, real=_signals._wait):
-        found = await real(*arguments)
-        await hold_until_step_ends("function")
-        return found
+    async def ask():
+        with suppress(ConnectionError):
+            await step("model", model)
+        has_ended.set()
 
     async def collect(batch):
-        while not steps[-1].done():
+        while not has_read_all.is_set() or len(batch) < read_count:
             batch.append(await inbox.next(timeout=DAY_S))
+            if batch == ["a"] and reader == "branch":  # the next run only replays its calls
+                await step("confirm", int)
             if len(batch) == 3:
                 has_read_all.set()
-            await hold_until_step_ends("branch")
+                return
+        may_end.set()
+        await has_ended.wait()
 
     @rig.app.flow("batches")
     async def batches(first: list[str] | None) -> list[list[str]]:
         if first is not None:
-            return [first, [await inbox.next(timeout=DAY_S) for _ in range(2)]]
-        steps.append(asyncio.create_task(step("model", model)))
-        collecting = collect(batch := [])
-        await (asyncio.create_task(collecting) if reader == "branch" else collecting)
-        with suppress(ConnectionError):
-            await steps[-1]
+            return [first, [await inbox.next(timeout=DAY_S) for _ in range(3 - len(first))]]
+        batch = []
+        main, other = (ask(), collect(batch)) if reader == "branch" else (collect(batch), ask())
+        branch = asyncio.create_task(other)
+        await main
+        await branch
         return batches.continue_as_new(batch)
 
-    steps, has_read_all, is_held = [], asyncio.Event(), asyncio.Event()
-    monkeypatch.setattr(_signals, "_wait", slow_wait)
+    has_read_all, may_end, has_ended = asyncio.Event(), asyncio.Event(), asyncio.Event()
     await send(rig, task := await rig.start(batches, None), *"abc")
     async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
         await has_read_all.wait()
+    await rig.node.let_pass(ROUND_MS)
     async with rig.worker():
         rounds = await batches.handle(task.task_id).result(timeout=TIMEOUT_S)
-    assert rounds == [["a"], ["b", "c"]]
+    assert rounds == [[*"abc"[:read_count]], [*"abc"[read_count:]]]
 
 
 async def test_a_retry_may_continue_after_a_new_step_without_the_map_of_the_first_attempt(rig):

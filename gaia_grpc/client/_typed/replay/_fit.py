@@ -7,7 +7,7 @@ A run that skips some of them probably has changed code. The same comparison tel
 from __future__ import annotations
 
 import math
-from collections.abc import Container, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 
 from gaia.task.v1 import task_pb2
@@ -73,17 +73,18 @@ class Fit:
         groups, children = {*self.groups.values()}, reversed(await self._started_children())
         return next((at for at in children if group_of(at.idempotency_key) not in groups), None)
 
-    async def was_further(self, read_counts: Mapping[str, int], raced: Container[str]) -> bool:
+    async def was_further(self, read_counts: Mapping[str, int]) -> bool:
         """Returns whether an earlier run went on from where this one ends its round.
 
         The answer fails the flow, so it must be False wherever unchanged code takes another path.
+        So `read_counts` has only the mailboxes of which unchanged code reads as many in each run.
         """
         if not self._order.has_new_outcome and self._order.has_expected_calls_ahead:
             return True
         if self._children is None:
             return False
         earlier = (await self._children.of_earlier_runs())[self._journal.children_before_retry :]
-        if any(_reads_beyond(each, read_counts, raced) for each in earlier):
+        if any(_reads_beyond(each, read_counts) for each in earlier):
             return True
         return await self._has_waited_for_later_map(self._children, earlier)
 
@@ -182,19 +183,13 @@ def _newer_than(groups: set[str], children: list[task_pb2.Task]) -> list[task_pb
     return children[end:]
 
 
-def _reads_beyond(
-    child: task_pb2.Task, read_counts: Mapping[str, int], raced: Container[str]
-) -> bool:
-    """Returns whether the child waits for a message, in a run that had read more than these.
-
-    A `raced` mailbox doesn't count: a run that stopped before it could store its order may
-    have decided the race differently.
-    """
+def _reads_beyond(child: task_pb2.Task, read_counts: Mapping[str, int]) -> bool:
+    """Returns whether the child waits for a message, in a run that had read more than these."""
     key = child.idempotency_key
     if child.task_type != WAIT_TYPE or is_message(child) or parse_wait(key)[0] != "mailbox":
         return False
     name, read_count, *_ = key.split("/")
-    return name not in raced and int(read_count) > read_counts.get(name, 0)
+    return name in read_counts and int(read_count) > read_counts[name]
 
 
 def is_awaited(child: task_pb2.Task) -> bool:

@@ -106,6 +106,8 @@ class Run:
         """The latest end of a sleep, signal or message that the function has seen."""
         self._had_many_children = False
         self._returned_waits = 0
+        self._has_new_race = False
+        """Whether a call of a branch has ended, and its place in the order was not stored."""
         self._has_failed = False
         """Whether the function has raised an error of its own."""
         if self._journal.refusal is not None:
@@ -158,11 +160,13 @@ class Run:
     ) -> None:
         """Ends the run of a flow whose function has returned its result, or continues as new."""
         self.round_end.note_result(result, self._order.calls)
+        # A run that stopped before it could store its order may have read more during a race.
+        certain_counts = {} if self._has_new_race else mailboxes.counts_of_function
         self._cancel_abandoned_maps(children)
         self._stop_branches()  # or an open wait would end the run during these calls
         await children.wait_for_requests()
         continues = isinstance(result, _NextRound)
-        if continues and await self._fit.was_further(mailboxes.read_counts, mailboxes.raced):
+        if continues and await self._fit.was_further(certain_counts):
             raise Fail(HAD_PASSED, error_type="StepChanged")
         await self._fit.report_skipped(is_complete=True)
         if not continues:
@@ -444,8 +448,8 @@ class Run:
         finally:
             scope.order.end(call)
             self._ending.discard([call])
-            if self.mailboxes is not None:
-                self.mailboxes.note_end(name)
+            if not (call.is_replayed or scope.steps) and call.task is not self._ending.main:
+                self._has_new_race = True
 
     async def _admit(self, name: str, scope: _Scope) -> None:
         if str(name).endswith("//signal"):  # a loop may cancel its wait, and begin it again

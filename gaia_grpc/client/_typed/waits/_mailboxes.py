@@ -30,8 +30,8 @@ class _Position:
     """Waits for the next message so far."""
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Concurrent readers take turns, so that each message goes to one of them."""
-    is_raced: bool = False
-    """Whether a branch has called `next`, or a step, map or other wait has ended during a call."""
+    has_branch: bool = False
+    """Whether a branch has called `next`. The function may stop it between any two calls."""
 
     def advance(self, size_bytes: int) -> None:
         self.read_count += 1
@@ -54,15 +54,10 @@ class MailboxReaders:
         return {name: each.read_count for name, each in self._positions.items()}
 
     @property
-    def raced(self) -> set[str]:
-        """The mailboxes of which an earlier run may have read more, in another order."""
-        return {name for name, each in self._positions.items() if each.is_raced}
-
-    def note_end(self, call_name: str) -> None:
-        """Notes that this call has ended before the open calls of `next`."""
-        for name, each in self._positions.items():
-            if each.lock.locked() and not call_name.startswith(f"{name}/"):
-                each.is_raced = True
+    def counts_of_function(self) -> dict[str, int]:
+        """The read counts of the mailboxes that the flow's function has used, but no branch."""
+        positions = self._positions.items()
+        return {name: each.read_count for name, each in positions if not each.has_branch}
 
     async def next(
         self, mailbox: str, perform: Callable[[Wait], Awaitable[Task]], *, in_branch: bool
@@ -72,7 +67,7 @@ class MailboxReaders:
         A message counts as read only once this returns, so a cancelled call loses none.
         """
         position = self._positions[mailbox]
-        position.is_raced |= in_branch  # the function may stop a branch between any two calls
+        position.has_branch |= in_branch
         async with position.lock:
             wait = Wait("", "", mailbox, position.read_count, position.wait_count)
             if (wait.read_count, wait.wait_index) == (position.warning_index, 0):
