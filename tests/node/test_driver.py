@@ -217,7 +217,7 @@ async def test_overload_is_declared(tmp_path: Path) -> None:
         max_pending_proposals=10,
     )
     async with running(cluster):
-        leader = cluster.drivers[await cluster.leader()]
+        leader = cluster.drivers[await cluster.idle_leader()]
         answers = await asyncio.gather(
             *(
                 leader.propose(

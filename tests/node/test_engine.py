@@ -176,7 +176,7 @@ async def test_slow_disk_of_a_leader_bounds_what_it_takes(
     cluster = LocalCluster(tmp_path)
     cluster.consensus = replace(FAST, max_pending_proposals=10)
     async with running(cluster):
-        name = await cluster.leader()
+        name = await cluster.idle_leader()
         await cluster.agree()
         storage = cluster.directories[name].log
         write, has_time = storage.write, threading.Event()

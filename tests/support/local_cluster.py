@@ -166,6 +166,14 @@ class LocalCluster:
                         return name
                 await asyncio.sleep(0.005)
 
+    async def idle_leader(self) -> str:
+        """Like `leader`, but its first entries no longer count as waiting proposals."""
+        name = await self.leader()
+        driver = self.drivers[name]
+        core = engine_of(driver).core
+        await until(lambda: core.last_index == core.durable_index == driver.status().applied_index)
+        return name
+
     async def agree(self, timeout_s: float = PATIENCE_S) -> bytes:
         """Waits until all running peers have the same state; returns its hash."""
         async with asyncio.timeout(timeout_s):
