@@ -249,6 +249,27 @@ async def test_a_lost_race_does_not_replace_a_checkpoint_of_the_flow_itself():
     assert store["checkpoint"] == b"page 7"
 
 
+@in_virtual_time
+async def test_a_new_step_that_is_cancelled_just_after_its_end_returns_in_no_run():
+    store, returned = {}, []
+
+    async def ask(name, branches):
+        await step(name, asyncio.sleep, 1)
+        returned.append(name)
+        for each in branches.keys() - {name}:
+            branches[each].cancel()
+
+    async def body():
+        branches = {}
+        for name in ("first", "second"):
+            branches[name] = asyncio.create_task(ask(name, branches))
+        await asyncio.wait(branches.values())
+        await sleep("pause", 1)
+
+    await attempt(body, store)
+    assert returned == ["first", "first"]
+
+
 async def run_once(body, store, stop_after_s=None):
     async def function(_: None) -> None:
         await body()

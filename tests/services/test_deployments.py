@@ -93,6 +93,25 @@ async def test_without_steps_the_check_stops_at_a_map_whose_last_child_no_worker
     assert (await school.causes(flow), reached) == ({}, [])
 
 
+async def test_a_dropped_wait_that_began_before_a_maps_last_child_ended_shows_no_end_of_it(school):
+    async def marks():
+        await shout.map("marks", ["a", "tomorrow"])
+
+    async def without_second_branch(_: None) -> None:
+        await marks()
+        reached.append("beyond")
+
+    reached = []
+    await school.start(flow := after(marks, reached, False, True))
+    school.node.advance(5)
+    await school.work(flow)
+    school.node.advance(5)
+    [_, last] = [each async for each in school.tasks.list(task_type="shout")]
+    await school.tasks.cancel(last.task_id)
+    assert await school.causes(without_second_branch)
+    assert reached == []
+
+
 async def test_without_steps_a_change_behind_a_finished_map_is_certain(school):
     def flow_with(signal):
         async def flow(_: None) -> None:

@@ -369,6 +369,29 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
         assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
 
 
+async def test_a_sleep_or_map_with_the_name_of_a_mailbox_counts_as_no_message(rig):
+    @rig.app.task("part")
+    async def part(_: int) -> None: ...
+
+    @rig.app.flow("sync")
+    async def sync(number: int) -> str:
+        if number:
+            return "done"
+        await inbox.next(timeout=DAY_S)
+        await part.map("inbox", range(3))
+        await sleep("inbox", 60)
+        return sync.continue_as_new(1)
+
+    await send(rig, task := await rig.start(sync, 0), "a")
+    async with rig.worker(), asyncio.timeout(TIMEOUT_S):
+        sleeps = partial(rig.tasks.list, parent=task, state=TASK_STATE_SCHEDULED)
+        while not [each async for each in sleeps()]:  # noqa: ASYNC110
+            await asyncio.sleep(0.01)
+        await blocked(rig, task.task_id)
+        await rig.node.let_pass(60_010)
+        assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
+
+
 async def test_a_message_that_only_a_stopped_run_has_read_in_a_race_goes_to_the_next_round(
     rig, monkeypatch
 ):
