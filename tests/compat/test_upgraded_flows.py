@@ -158,11 +158,14 @@ def test_waiting_flows_finish_on_mixed_peers_and_workers(peers, worker, tmp_path
             if each != first:
                 upgrade(cluster, each, NO_APP)
         wait_for_level_of_today(cluster)
-        assert_line_has_the_order_of(level, queue.serve())
+        earlier = queue.serve()
+        assert_line_has_the_order_of(level, earlier)
+        # Without a fair key, the flow whose last turn is longest ago goes first.
+        by_last_turn = sorted(FLOWS, key=earlier["in-queue"].index)
         queue.wake()
         assert queue.serve() == {
             "in-line": ["new", "newer", *FLOWS],
-            "in-queue": ["new", *FLOWS, "newer"],
+            "in-queue": ["new", *by_last_turn, "newer"],
         }
         flows.take_turns(3)
         flows.assert_finished(flows.review)

@@ -98,6 +98,16 @@ def test_woken_flows_wait_for_one_new_task_of_their_type_and_priority(log):
     assert claim_all(log) == [first, older.task_id, younger.task_id, second, minor]
 
 
+def test_behind_a_new_task_the_flow_whose_last_turn_is_longest_ago_goes_first(log):
+    older, younger = log.begin(), log.begin()
+    older = sleep(log, older, "earlier")
+    new = log.enqueue("flow")
+    begin_sleep(log, older, 1)
+    begin_sleep(log, younger, 2)
+    log.advance(2)
+    assert claim_all(log) == [new, younger.task_id, older.task_id]
+
+
 def test_a_woken_flow_goes_before_the_children_of_the_task_that_it_follows(log):
     flow = log.begin()
     log.enqueue("flow")
