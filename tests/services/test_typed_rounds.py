@@ -261,6 +261,28 @@ async def test_a_chat_that_has_got_beyond_a_new_call_fails_and_loses_nothing(rig
     assert rig.calls == dict.fromkeys("abcdef", 1)
 
 
+async def test_a_flow_without_steps_that_has_read_beyond_a_new_call_fails_too(rig):
+    def deploy(bound):
+        new_app(rig)
+
+        @rig.app.flow("batches")
+        async def batches(_: None) -> None:
+            for _turn in range(bound):
+                await inbox.next(timeout=DAY_S)
+            return batches.continue_as_new(None)
+
+        return batches
+
+    await send(rig, task := await rig.start(deploy(10), None), *"abc")
+    async with rig.worker():
+        await blocked(rig, task.task_id)
+    batches = deploy(2)
+    await send(rig, task, "d")
+    async with rig.worker():
+        with pytest.raises(TaskFailedError, match="had already got beyond"):
+            await batches.handle(task.task_id).result(timeout=TIMEOUT_S)
+
+
 async def test_concurrent_steps_that_are_only_replayed_hide_no_repeated_message(rig):
     async def summarize() -> None:
         await asyncio.gather(step("first half", int), step("second half", int))
@@ -476,6 +498,73 @@ async def test_unchanged_code_may_read_fewer_messages_if_a_step_ends_sooner_afte
     async with rig.worker():
         rounds = await batches.handle(task.task_id).result(timeout=TIMEOUT_S)
     assert rounds == [[*"abc"[:read_count]], [*"abc"[read_count:]]]
+
+
+@pytest.mark.parametrize("later_call", ["sleep", "step"])
+async def test_unchanged_code_may_read_fewer_messages_in_a_run_that_only_replays_the_race(
+    rig, later_call
+):
+    """Run 1 stops with an empty journal. Run 2 stores a shorter race, and leaves its worker."""
+
+    async def summarize() -> None:
+        if rig.calls["runs"] == 2:
+            is_summarizing.set()
+            await asyncio.Event().wait()
+
+    @rig.app.flow("batches")
+    async def batches(first: list[str] | None) -> list[list[str]]:
+        if first is not None:
+            return [first, [await inbox.next(timeout=DAY_S) for _ in range(2)]]
+        rig.calls["runs"] += 1
+        export = asyncio.create_task(step("export", is_exported.wait))
+        batch = [await inbox.next(timeout=DAY_S)]
+        if not is_exported.is_set():
+            batch += [await inbox.next(timeout=DAY_S) for _ in range(2)]
+            has_read_all.set()
+        await export
+        await (sleep("pause", 60) if later_call == "sleep" else step("summary", summarize))
+        return batches.continue_as_new(batch)
+
+    has_read_all, is_exported, is_summarizing = asyncio.Event(), asyncio.Event(), asyncio.Event()
+    await send(rig, task := await rig.start(batches, None), *"abc")
+    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
+        await has_read_all.wait()
+    is_exported.set()
+    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
+        await (blocked(rig, task.task_id) if later_call == "sleep" else is_summarizing.wait())
+    await rig.node.let_pass(60_010)
+    async with rig.worker():
+        assert await batches.handle(task.task_id).result(timeout=TIMEOUT_S) == [["a"], ["b", "c"]]
+    assert rig.calls["runs"] == 3
+
+
+async def test_a_new_race_may_skip_stored_messages_behind_a_step_of_only_the_slower_run(
+    rig, monkeypatch
+):
+    async def notify_if_slow():
+        if not is_exported.is_set():
+            await step("notice", int)
+
+    @rig.app.flow("batches")
+    async def batches(first: list[str] | None) -> list[str]:
+        if first is not None:
+            return [*first, "|", *[await inbox.next(timeout=DAY_S) for _ in range(3 - len(first))]]
+        export, batch = asyncio.create_task(step("export", is_exported.wait)), []
+        await asyncio.create_task(notify_if_slow())
+        while not export.done() and len(batch) < 3:
+            batch.append(await inbox.next(timeout=DAY_S))
+        has_read_all.set()
+        await export
+        return batches.continue_as_new(batch)
+
+    monkeypatch.setattr("gaia_grpc.client._typed.replay._order.MARGIN_S", 0.05)
+    has_read_all, is_exported = asyncio.Event(), asyncio.Event()
+    await send(rig, task := await rig.start(batches, None), *"abc")
+    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
+        await has_read_all.wait()
+    is_exported.set()
+    async with rig.worker():
+        assert await batches.handle(task.task_id).result(timeout=TIMEOUT_S) == [*"a|bc"]
 
 
 async def test_a_retry_may_continue_after_a_new_step_without_the_map_of_the_first_attempt(rig):

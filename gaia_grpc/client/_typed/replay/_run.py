@@ -106,8 +106,10 @@ class Run:
         """The latest end of a sleep, signal or message that the function has seen."""
         self._had_many_children = False
         self._returned_waits = 0
+        self._has_race = False
+        """Whether a call of a branch has ended."""
         self._has_new_race = False
-        """Whether a call of a branch has ended, and its place in the order was not stored."""
+        """Whether such a call had no stored place in the order."""
         self._has_failed = False
         """Whether the function has raised an error of its own."""
         if self._journal.refusal is not None:
@@ -160,8 +162,7 @@ class Run:
     ) -> None:
         """Ends the run of a flow whose function has returned its result, or continues as new."""
         self.round_end.note_result(result, self._order.calls)
-        # A run that stopped before it could store its order may have read more during a race.
-        certain_counts = {} if self._has_new_race else mailboxes.counts_of_function
+        certain_counts = {} if self._may_have_shortened_race() else mailboxes.counts_of_function
         self._cancel_abandoned_maps(children)
         self._stop_branches()  # or an open wait would end the run during these calls
         await children.wait_for_requests()
@@ -174,6 +175,15 @@ class Run:
             await mailboxes.finish()
         elif self._check is None:
             self.round_end.warn(self._claim.task.task_id)
+
+    def _may_have_shortened_race(self) -> bool:
+        """Returns whether unchanged code may have read fewer messages than an earlier run.
+
+        A run that stops before it can store its order leaves the waits for the messages that it
+        has read during a race. The next run may end that race sooner, and later runs replay that.
+        They skip no stored call, unlike changed code whose journal goes on.
+        """
+        return self._has_new_race or (self._has_race and not self._order.skipped(is_complete=True))
 
     def next_round(self, payload: bytes) -> _NextRound:
         """Returns the value with which the function begins its next round.
@@ -448,8 +458,9 @@ class Run:
         finally:
             scope.order.end(call)
             self._ending.discard([call])
-            if not (call.is_replayed or scope.steps) and call.task is not self._ending.main:
-                self._has_new_race = True
+            if not scope.steps and call.task is not self._ending.main:
+                self._has_race = True
+                self._has_new_race |= not call.is_replayed
 
     async def _admit(self, name: str, scope: _Scope) -> None:
         if str(name).endswith("//signal"):  # a loop may cancel its wait, and begin it again
