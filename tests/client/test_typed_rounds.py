@@ -1,4 +1,4 @@
-"""`continue_as_new` without a cluster. tests/services/test_typed_rounds.py has the other rules."""
+"""`continue_as_new` without a cluster. tests/services/test_typed_round*.py have the other rules."""
 
 import asyncio
 from contextlib import suppress
