@@ -6,6 +6,7 @@ import multiprocessing
 import os
 import sqlite3
 import threading
+import time
 from collections.abc import Callable
 from contextlib import suppress
 
@@ -86,12 +87,21 @@ async def catch_in_thread(way: str) -> None:
     await asyncio.to_thread(globals()[f"insert_by_{way}"])
 
 
+def is_open(handle: sqlite3.Connection) -> bool:
+    """It makes no query, since another thread may be closing the connection."""
+    try:
+        _ = handle.isolation_level
+    except sqlite3.ProgrammingError:
+        return False
+    return True
+
+
 @app.task("open_on_sqlite")
-def open_on_sqlite(_: str) -> int:
-    count = 0
-    for each in sqlite_connections:
-        with suppress(sqlite3.ProgrammingError):  # it is closed
-            count += each.execute("select 1").fetchone()[0]
+def open_on_sqlite(wait_s: float) -> int:
+    """Returns the number of connections that are still open after at most this time."""
+    ends_s = time.monotonic() + wait_s
+    while (count := sum(map(is_open, sqlite_connections))) and time.monotonic() < ends_s:
+        time.sleep(0.01)
     return count
 
 

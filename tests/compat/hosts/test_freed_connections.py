@@ -28,11 +28,12 @@ def until_at_most(database):
 @pytest.mark.parametrize("recipe", ["", "yes"], ids=["default", "pool"])
 async def test_a_caught_error_keeps_no_connection(working, until_at_most, recipe):
     async with working("cursor", slots=2, pool=recipe, closes=recipe) as client:
-        for kind in ("catch", "catch_in_thread"):
+        # `asyncio.to_thread` returns before its thread has closed its connections.
+        for kind, wait_s in (("catch", 0), ("catch_in_thread", PATIENCE_S)):
             for way in ("cursor", "many", "model", "transaction"):
                 for _ in range(3):  # more than the pool has
                     await run(client, kind, way)
-                assert await run(client, "open_on_sqlite") == 0, (kind, way)
+                assert await run(client, "open_on_sqlite", wait_s) == 0, (kind, way)
                 await until_at_most(2 if recipe else 0)
 
 
