@@ -147,6 +147,16 @@ async def test_a_batch_that_may_have_arrived_keeps_its_sequence(
     assert buffer.counters.duplicates == 1
 
 
+async def flush_until_refused(buffer):
+    """Each flush must fail. It can name the cause only after the peer has responded."""
+    async with asyncio.timeout(PATIENCE_S):
+        while True:
+            with pytest.raises(UnavailableError) as raised:
+                await buffer.flush(timeout=0.2)
+            if "refused" in raised.value.message:
+                return
+
+
 async def test_metrics_wait_for_a_new_credential(peers: Peers, connect: Connect) -> None:
     roster = Roster(*peers)
     client = await connect(peers[0])
@@ -154,8 +164,7 @@ async def test_metrics_wait_for_a_new_credential(peers: Peers, connect: Connect)
     for rounds in (1, 2):
         roster.credential = False
         record(buffer, 250)
-        with pytest.raises(UnavailableError, match="refused"):
-            await buffer.flush(timeout=0.2)
+        await flush_until_refused(buffer)
         roster.credential = True
         await buffer.flush()
         assert sorted(roster.metrics()) == sorted([*range(250)] * rounds)
