@@ -29,8 +29,9 @@ def renewed_context(files: Files | None) -> Iterator[ssl.SSLContext | None]:
     if files is None:
         yield None
         return
+    seen = _stamps(files)  # before the files are read, so that no later change is missed
     context = _open_context(files)
-    following = asyncio.create_task(_follow(context, files))
+    following = asyncio.create_task(_follow(context, files, seen))
     try:
         yield context
     finally:
@@ -47,9 +48,8 @@ def _open_context(files: Files) -> ssl.SSLContext:
     return context
 
 
-async def _follow(context: ssl.SSLContext, files: Files) -> None:
+async def _follow(context: ssl.SSLContext, files: Files, seen: list[tuple[int, int]]) -> None:
     """Shows a renewed certificate to new visitors. One that does not fit its key is logged."""
-    seen = await asyncio.to_thread(_stamps, files)
     while True:
         await asyncio.sleep(LOOK_INTERVAL_S)
         found = await asyncio.to_thread(_stamps, files)

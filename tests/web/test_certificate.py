@@ -59,6 +59,17 @@ async def test_a_renewed_certificate_needs_no_restart_and_a_wrong_one_is_left_al
         await asyncio.wait({serving})
 
 
+async def test_a_change_directly_after_the_start_is_noticed(tmp_path, monkeypatch):
+    monkeypatch.setattr(certificate, "LOOK_INTERVAL_S", 0.01)
+    write(tmp_path)
+    files = (tmp_path / "cert.pem", tmp_path / "key.pem")
+    (other := tmp_path / "other.pem").write_bytes(make_key())
+    with structlog.testing.capture_logs() as logs, certificate.renewed_context(files):
+        other.replace(files[1])
+        await eventually(partial(bool, logs))
+    assert logs[0]["event"] == "certificate_refused"
+
+
 def test_files_that_do_not_fit_are_told_at_the_start(tmp_path: Path) -> None:
     write(tmp_path)
     (tmp_path / "key.pem").write_bytes(make_key())
