@@ -41,6 +41,8 @@ from gaia_grpc.testing.process import (
 )
 
 START_ATTEMPTS = 5
+PORT_CLASHES = ("in use", "founding refused")
+"""What a peer logs if its port is taken, or if another cluster has the port of a member."""
 STOP_TIMEOUT_S = 15.0
 
 LIVE: set[Cluster] = set()
@@ -118,7 +120,9 @@ class Cluster(ObservedCluster):
                 while len(self._peers) < self._count:
                     self.join(f"n{len(self._peers) + 1}", timeout)
             except StartupError as error:
-                clash = any("in use" in peer.log() for peer in self._peers.values())
+                clash = any(
+                    text in peer.log() for peer in self._peers.values() for text in PORT_CLASHES
+                )
                 if clash and attempt < START_ATTEMPTS:
                     self._remove()
                     continue

@@ -57,6 +57,18 @@ def test_a_cluster_starts_on_other_ports_where_one_is_taken(
     assert not answers
 
 
+def test_a_cluster_starts_on_other_ports_where_a_peer_of_another_has_one(cluster3, monkeypatch):
+    """n1 refuses to found a cluster with that peer, before its own n2 gives up the port."""
+    clash = int(cluster3.peer("n2").peer_address.rpartition(":")[2])
+    first = free_ports(6)
+    first[3] = clash
+    answers = [first, free_ports(6)]
+    monkeypatch.setattr(cluster_module, "free_ports", lambda count: answers.pop(0))
+    with Cluster(3) as cluster:
+        assert cluster.peer("n2").peer_address != cluster3.peer("n2").peer_address
+    assert not answers
+
+
 def test_a_cluster_that_can_not_start_says_why_and_leaves_nothing() -> None:
     cluster = Cluster(1, settings={"no.such": "1"})
     with pytest.raises(StartupError, match=r"no\.such"):
