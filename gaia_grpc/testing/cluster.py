@@ -41,8 +41,8 @@ from gaia_grpc.testing.process import (
 )
 
 START_ATTEMPTS = 5
-PORT_CLASHES = ("in use", "founding refused")
-"""What a peer logs if its port is taken, or if another cluster has the port of a member."""
+CLASH_REPORT_S = 10.0
+"""A peer tries a taken port for some seconds before it reports it."""
 STOP_TIMEOUT_S = 15.0
 
 LIVE: set[Cluster] = set()
@@ -120,10 +120,7 @@ class Cluster(ObservedCluster):
                 while len(self._peers) < self._count:
                     self.join(f"n{len(self._peers) + 1}", timeout)
             except StartupError as error:
-                clash = any(
-                    text in peer.log() for peer in self._peers.values() for text in PORT_CLASHES
-                )
-                if clash and attempt < START_ATTEMPTS:
+                if attempt < START_ATTEMPTS and self._has_port_clash():
                     self._remove()
                     continue
                 text = f"the cluster did not start: {error.message}\n{self.logs()}"
@@ -146,6 +143,16 @@ class Cluster(ObservedCluster):
         if error is not None and not isinstance(error, KeyboardInterrupt | GeneratorExit):
             for hook in ERROR_HOOKS:
                 hook(self, error)
+
+    def _has_port_clash(self) -> bool:
+        def is_logged(text: str) -> bool:
+            return any(text in peer.log() for peer in self._peers.values())
+
+        # If a peer of another cluster has the port, the other members fail first.
+        if is_logged("founding refused"):
+            with suppress(TimeoutError):
+                self.wait_until(lambda: is_logged("in use"), "a taken port", CLASH_REPORT_S)
+        return is_logged("in use")
 
     def _prepare(self) -> None:
         self._root = Path(tempfile.mkdtemp(prefix="gaia-test-"))

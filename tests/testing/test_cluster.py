@@ -69,6 +69,19 @@ def test_a_cluster_starts_on_other_ports_where_a_peer_of_another_has_one(cluster
     assert not answers
 
 
+def test_a_refused_founding_is_not_repeated_if_no_port_is_taken(monkeypatch):
+    class Discordant(Cluster):
+        def _spawn(self, node_id):
+            spawned.append(node_id)
+            super()._spawn(node_id, ["--set", f"task.max_retries={node_id[1]}"])
+
+    spawned = []
+    monkeypatch.setattr(cluster_module, "CLASH_REPORT_S", 0.1)
+    with pytest.raises(StartupError, match="founding refused"):
+        Discordant(3).start(PATIENCE_S)
+    assert spawned == ["n1", "n2", "n3"]
+
+
 def test_a_cluster_that_can_not_start_says_why_and_leaves_nothing() -> None:
     cluster = Cluster(1, settings={"no.such": "1"})
     with pytest.raises(StartupError, match=r"no\.such"):
