@@ -44,9 +44,12 @@ async def test_a_chat_that_has_got_beyond_a_new_call_fails_and_loses_nothing(rig
         [unfit] = (await rig.app.check()).unfit
         assert ("had already got beyond" in unfit.cause) != has_summary
         await send(rig, task, "e")
-        failed = await rig.wait(task)
-    assert (failed.state, failed.last_error_type) == (TASK_STATE_FAILED, "StepChanged")
-    assert 'patched(f"continue-{turn}")' in failed.last_error
+        failures = [await rig.wait(task)]
+        await rig.tasks.requeue(task)  # too early
+        failures.append(await rig.wait(task))
+    for failed in failures:
+        assert (failed.state, failed.last_error_type) == (TASK_STATE_FAILED, "StepChanged")
+        assert 'patched(f"continue-{turn}")' in failed.last_error
     chat = deploy_chat(rig, after_two_if_patched)
     await rig.tasks.requeue(task)
     async with rig.worker():
@@ -135,15 +138,23 @@ async def test_a_loop_without_messages_does_not_repeat_its_work_either(rig, work
             await asyncio.sleep(0.01)
     before = rig.calls.copy()
     sync = deploy(1)
-    await rig.tasks.cancel(task)
-    await rig.tasks.requeue(task)
+    if work == "step":
+        await sync.handle(task.task_id).send(verdict, "good")
+    else:
+        [child] = [each async for each in rig.tasks.list(parent=task, state=TASK_STATE_SCHEDULED)]
+        await rig.tasks.cancel(child)
     async with rig.worker():
         with pytest.raises(TaskFailedError, match="had already got beyond"):
             await sync.handle(task.task_id).result(timeout=TIMEOUT_S)
     assert rig.calls == before
 
 
-async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(rig):
+@pytest.mark.parametrize("waits_again", [False, True])
+@pytest.mark.parametrize("reaction", ["step", "map", "messages"])
+@pytest.mark.parametrize("has_step", [False, True])
+async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
+    rig, has_step, reaction, waits_again
+):
     @rig.app.task("part")
     async def part(name: str) -> None:
         rig.calls[name] += 1
@@ -155,17 +166,53 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
         if number:
             return "done"
         await rig.node.let_pass(ROUND_MS)
+        if has_step:
+            await step("fetch", int)
+        if reaction == "messages":
+            await inbox.next(timeout=DAY_S)
         [outcome] = await part.map("work", ["work"], max_retries=0)
         if outcome is not None:
-            await part.map("report", ["report"])
+            await react()
             raise outcome
+        if waits_again:
+            await part.map("publish", ["publish"])
         return sync.continue_as_new(1)
 
+    async def react():
+        if reaction == "messages":
+            for _ in range(2):
+                await inbox.next(timeout=DAY_S)
+        else:
+            await (step("report", int) if reaction == "step" else part.map("report", ["report"]))
+
+    await send(rig, task := await rig.start(sync, 0), *"abc")
     async with rig.worker():
-        task = await rig.run(sync, 0)
-        assert task.state == TASK_STATE_FAILED
+        assert (await rig.wait(task)).state == TASK_STATE_FAILED
         await rig.tasks.requeue(task)
         assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
+
+
+async def test_a_retry_may_read_fewer_messages_than_arrived_during_the_failed_attempt(rig):
+    async def model() -> None:
+        if current_job().attempt == 1:
+            raise ConnectionError
+
+    @rig.app.flow("chat")
+    async def chat(first: str | None) -> list[str]:
+        if first is not None:
+            return [first, *[await inbox.next(timeout=DAY_S) for _ in range(2)]]
+        try:
+            await step("model", model)
+        except ConnectionError:
+            await send(rig, task, *"bc")
+            for _ in range(3):
+                await inbox.next(timeout=DAY_S)
+            raise
+        return chat.continue_as_new(await inbox.next(timeout=DAY_S))
+
+    await send(rig, task := await rig.start(chat, None), "a")
+    async with rig.worker():
+        assert await chat.handle(task.task_id).result(timeout=TIMEOUT_S) == [*"abc"]
 
 
 async def test_a_sleep_or_map_with_the_name_of_a_mailbox_counts_as_no_message(rig):

@@ -14,6 +14,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._typed.replay._journal import Entry, Journal, Kind
 from gaia_grpc.client._typed.replay._order import Call, Order
+from gaia_grpc.client._typed.replay._rounds import HAD_PASSED
 from gaia_grpc.client._typed.waits._children import (
     WAIT_SUFFIXES,
     Children,
@@ -79,14 +80,28 @@ class Fit:
         The answer fails the flow, so it must be False wherever unchanged code takes another path.
         So `read_counts` has only the mailboxes of which unchanged code reads as many in each run.
         """
+        if (children := self._children) is None:
+            return False
+        earlier = (await children.of_earlier_runs())[self._journal.children_before_retry :]
+        if not await self._shows_more(children, earlier, read_counts):  # spares a call
+            return False
+        flow = await children.read_flow()
+        if HAD_PASSED in flow.last_error:  # a requeue alone must not repeat the work
+            return True
+        if _follows_failure(flow):  # it may take another path
+            return False
+        recent = await self._started_since_failure(earlier, flow)
+        return await self._shows_more(children, recent, read_counts)
+
+    async def _shows_more(
+        self, children: Children, earlier: list[task_pb2.Task], read_counts: Mapping[str, int]
+    ) -> bool:
+        """Returns whether the journal or these children have calls that this run has not made."""
         if not self._order.has_new_outcome and self._order.has_expected_calls_ahead:
             return True
-        if self._children is None:
-            return False
-        earlier = (await self._children.of_earlier_runs())[self._journal.children_before_retry :]
         if any(_reads_beyond(each, read_counts) for each in earlier):
             return True
-        return await self._has_waited_for_later_map(self._children, earlier)
+        return await self._has_waited_for_later_map(children, earlier)
 
     async def _has_waited_for_later_map(
         self, children: Children, earlier: list[task_pb2.Task]
