@@ -11,7 +11,8 @@ import pytest
 from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_SCHEDULED
 
 from gaia_grpc.app import App, patched, sleep, step
-from gaia_grpc.client import Release, Retry, current_job
+from gaia_grpc.client import Fail, Release, Retry, current_job
+from gaia_grpc.client._typed.replay._rounds import HAD_PASSED
 from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client._typed.waits._children import Wait
 from gaia_grpc.client.tasks import TasksApi
@@ -190,6 +191,64 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
         assert (await rig.wait(task)).state == TASK_STATE_FAILED
         await rig.tasks.requeue(task)
         assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
+
+
+async def test_a_parent_that_has_raised_its_childs_step_changed_continues_after_a_requeue(rig):
+    @rig.app.task("part")
+    async def part(_: None) -> None:
+        rig.calls["part"] += 1
+        if rig.calls["part"] == 1:
+            raise Fail(HAD_PASSED, error_type="StepChanged")
+
+    @rig.app.flow("sync")
+    async def sync(number: int) -> str:
+        if number:
+            return "done"
+        await rig.node.let_pass(ROUND_MS)
+        [outcome] = await part.map("work", [None])
+        if outcome is not None:
+            await step("alert", int)
+            raise outcome
+        return sync.continue_as_new(1)
+
+    async with rig.worker():
+        task = await rig.run(sync, 0)
+        assert HAD_PASSED in task.last_error
+        await rig.tasks.requeue(task)
+        assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
+
+
+async def test_a_retry_in_an_earlier_round_does_not_turn_the_guard_off(rig):
+    async def page(number: int) -> None:
+        rig.calls[number] += 1
+        if (number, rig.calls[number]) == (0, 1):
+            raise ConnectionError
+        if (number, rig.calls[number]) == (5, 1):
+            is_far.set()
+            await asyncio.Event().wait()
+
+    def deploy(bound):
+        new_app(rig)
+
+        @rig.app.flow("sync")
+        async def sync(first: int) -> None:
+            await rig.node.let_pass(ROUND_MS)
+            for number in range(first, 6):
+                if number == first + bound:
+                    return sync.continue_as_new(number)
+                await step(f"page-{number}", page, number)
+            return None
+
+        return sync
+
+    is_far = asyncio.Event()
+    task = await rig.start(deploy(3), 0)
+    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
+        await is_far.wait()
+    sync = deploy(1)
+    async with rig.worker():
+        with pytest.raises(TaskFailedError, match="had already got beyond"):
+            await sync.handle(task.task_id).result(timeout=TIMEOUT_S)
 
 
 async def test_a_retry_may_read_fewer_messages_than_arrived_during_the_failed_attempt(rig):

@@ -13,12 +13,12 @@ from collections.abc import Callable, Sequence
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.common.task_parts import MESSAGE_SUFFIX, ROUND_MS, wait_key
+from gaia_grpc.common.task_parts import CONTINUED_TEXT, MESSAGE_SUFFIX, ROUND_MS, wait_key
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.limits.usage import checked
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
-from gaia_grpc.state.tasks.endings import CONTINUED_TEXT, RELEASED, TaskEndings
+from gaia_grpc.state.tasks.endings import RELEASED, TaskEndings
 from gaia_grpc.state.tasks.record import Task
 from gaia_grpc.state.tasks.store import TaskStore
 

@@ -14,7 +14,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._typed.replay._journal import Entry, Journal, Kind
 from gaia_grpc.client._typed.replay._order import Call, Order
-from gaia_grpc.client._typed.replay._rounds import HAD_PASSED
+from gaia_grpc.client._typed.replay._rounds import HAD_PASSED_START
 from gaia_grpc.client._typed.waits._children import (
     WAIT_SUFFIXES,
     Children,
@@ -22,7 +22,7 @@ from gaia_grpc.client._typed.waits._children import (
     group_of,
     is_message,
 )
-from gaia_grpc.common.task_parts import WAIT_TYPE, parse_wait
+from gaia_grpc.common.task_parts import CONTINUED_TEXT, WAIT_TYPE, parse_wait
 from gaia_grpc.errors import GaiaError
 
 FAILURE_EVENTS = (
@@ -86,7 +86,7 @@ class Fit:
         if not await self._shows_more(children, earlier, read_counts):  # spares a call
             return False
         flow = await children.read_flow()
-        if HAD_PASSED in flow.last_error:  # a requeue alone must not repeat the work
+        if flow.last_error.startswith(HAD_PASSED_START):  # a requeue alone must repeat nothing
             return True
         if _follows_failure(flow):  # it may take another path
             return False
@@ -179,12 +179,13 @@ def _last_failure_ms(flow: task_pb2.Task) -> float:
 
 
 def _follows_failure(flow: task_pb2.Task) -> bool:
-    """Returns whether the flow has failed, or was requeued, since it last began to wait."""
+    """Returns whether the flow has failed, or was requeued, since its last wait or round began."""
     has_waited = flow.state == task_pb2.TASK_STATE_BLOCKED
     for event in reversed(flow.history):
         if event.kind in FAILURE_EVENTS:
             return True
-        if event.kind == task_pb2.TASK_EVENT_KIND_RELEASED and has_waited:
+        is_release = event.kind == task_pb2.TASK_EVENT_KIND_RELEASED
+        if is_release and (has_waited or event.error == CONTINUED_TEXT):
             return False
         has_waited |= event.kind == task_pb2.TASK_EVENT_KIND_UNBLOCKED
     return bool(flow.last_error)  # the history has only the newest events

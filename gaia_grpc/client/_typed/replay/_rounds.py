@@ -10,9 +10,11 @@ from gaia_grpc.client.jobs import Fail, _NextRound
 
 IS_MISPLACED = "continue_as_new works only in the function of its own flow, and outside its steps"
 RETURN_IT = "continue_as_new only gives a value: write `return flow.continue_as_new(argument)`"
+HAD_PASSED_START = "the flow had already got beyond this continue_as_new"
+"""A flow's own error begins with it, even if it was cut. That of a parent only quotes it."""
 HAD_PASSED = (
-    "the flow had already got beyond this continue_as_new, and would repeat what followed. Guard "
-    'the call with `await patched(f"continue-{turn}")`, and requeue the flow'
+    f"{HAD_PASSED_START}, and would repeat what followed. "
+    'Guard the call with `await patched(f"continue-{turn}")`, and requeue the flow'
 )
 SIGNAL_STAYS = (
     "flow %s continues as new after it has received the signal %r, so each later round gets that "
