@@ -6,7 +6,9 @@ import asyncio
 import gc
 import threading
 from collections.abc import Sequence
+from itertools import count
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from gaia.command.v1 import command_pb2
@@ -130,8 +132,11 @@ def count_of(kind: type) -> int:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-def test_replaced_state_goes_in_slices_and_leaves_nothing_for_the_collector() -> None:
+def test_replaced_state_goes_in_slices_and_leaves_nothing_for_the_collector(monkeypatch) -> None:
     """Its tables refer to each other; a collection of 100,000 tasks stops the loop for 0.2 s."""
+    # Each reading advances this clock, so the number of slices does not depend on the machine.
+    clock = SimpleNamespace(perf_counter_ns=count(step=10_000).__next__)
+    monkeypatch.setattr("gaia_grpc.node.snapshots.discarding.time", clock)
     twin, kept = grown(3_000), grown(3_000)
     gc.collect()
     machines, tasks = count_of(StateMachine), count_of(Task)

@@ -219,9 +219,12 @@ async def test_snapshot_that_is_given_up_tells_who_asked_for_it(tmp_path: Path) 
         await cluster.leader()
         await enqueue_some(cluster, "n1", 20)
         driver = cluster.drivers["n1"]
-        taking = asyncio.create_task(driver.take_snapshot(timeout_s=PATIENCE_S))
         snapshots = driver.inbound.running().snapshots
-        await until(lambda: snapshots.stats.slices > 0)
+        taking = asyncio.create_task(driver.take_snapshot(timeout_s=PATIENCE_S))
+        # So small a snapshot can end between two polls. Each loop iteration sees it in progress.
+        async with asyncio.timeout(PATIENCE_S):
+            while not snapshots.stats.slices:  # noqa: ASYNC110
+                await asyncio.sleep(0)
         snapshots.give_up()
         with pytest.raises(UnavailableError, match="given up"):
             await taking
