@@ -256,11 +256,16 @@ def renew_while_running(school):
     assert first.run("systemctl show gaia-web -p MainPID") == process
 
 
+def wait_until_a_backup_is_possible(machine):
+    """Older releases refuse a second backup within the same second."""
+    machine.wait_for("! systemctl show gaia-backup -p SubState | grep -x SubState=start")
+    machine.wait_for(f"! ls {BACKUPS}/gaia-$(date -u +%Y%m%dT%H%M%S)Z.backup")
+
+
 def upgrade_with_a_roll_back(school, url, *, early_init=False):
     first = school.first
     prepare, replace, _ = blocks("Replace the peers")
-    # Older releases refuse a second backup within the same second.
-    first.wait_for(f"! ls {BACKUPS}/gaia-$(date -u +%Y%m%dT%H%M%S)Z.backup")
+    wait_until_a_backup_is_possible(first)
     school.type(first, prepare)
     old = school.status()
     school.words["N"] = str(old["featureLevel"])
@@ -273,6 +278,7 @@ def upgrade_with_a_roll_back(school, url, *, early_init=False):
     for heading in ("Roll back", *["After gaia init"] * early_init):
         school.one_after_another(*blocks(heading), first)
     assert school.status()["softwareVersion"] == old["softwareVersion"]
+    wait_until_a_backup_is_possible(first)
     first.run("systemctl restart gaia-backup gaia-web")
     if school.words["COMMIT"] == "0.2.0":  # it has no HTTP API
         first.wait_for(f"python3 -c 'import urllib.request as web; web.urlopen(\"{url}\")'")
