@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 from unittest.mock import patch
@@ -15,6 +16,7 @@ from gaia_grpc.errors import GaiaError, UnavailableError
 from gaia_grpc.node.members import reconfiguration
 from gaia_grpc.node.members.membership import Membership, encode_configuration, standing_of
 from gaia_grpc.raft.effects import RoleName
+from gaia_grpc.raft.node import RaftNode
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.transport.api import ForwardedCall, Member
 from tests.support.local_cluster import (
@@ -28,6 +30,19 @@ from tests.support.local_cluster import (
 from tests.support.patience import PATIENCE_S
 
 NAMES = ("n1", "n2", "n3", "n4")
+
+
+@contextmanager
+def without_ticks(stopped: RaftNode) -> Iterator[None]:
+    """Stops the Raft timers of one peer."""
+    real_tick = RaftNode.tick
+
+    def tick(node: RaftNode) -> None:
+        if node is not stopped:
+            real_tick(node)
+
+    with patch.object(RaftNode, "tick", tick):
+        yield
 
 
 async def lead(cluster: LocalCluster, name: str, others: tuple[str, ...]) -> None:
@@ -111,16 +126,15 @@ async def test_b26_peer_with_an_entry_that_is_taken_back_hears_a_replaced_leader
         late = await cluster.leader()
         core = engine_of(cluster.drivers[late]).core
         reused, other, gone = [name for name in NAMES if name != late]
-        cluster.isolate(late)
-        for _ in range(50):
-            before = core.last_index
-            engine_of(cluster.drivers[late]).propose(enqueue(0))
-            await until(lambda index=before: core.last_index > index)
-        with (
-            patch.object(reconfiguration, "_lacks_majority", return_value=False),  # a later cut
-            pytest.raises(GaiaError),
-        ):
-            await cluster.drivers[late].remove_peer(gone, timeout_s=1)
+        with without_ticks(core):  # on a slow machine, it would step down before its last entry
+            cluster.isolate(late)
+            for _ in range(50):
+                before = core.last_index
+                engine_of(cluster.drivers[late]).propose(enqueue(0))
+                await until(lambda index=before: core.last_index > index)
+            later_cut = patch.object(reconfiguration, "_lacks_majority", return_value=False)
+            with later_cut, pytest.raises(GaiaError):
+                await cluster.drivers[late].remove_peer(gone, timeout_s=1)
         await until(lambda: cluster.drivers[other].status().leader_id not in ("", late))
         await until(
             lambda: any(
