@@ -1,4 +1,4 @@
-"""`continue_as_new` fails changed code that would repeat work, but never unchanged code.
+"""`continue_as_new` fails a run that would repeat work, but never unchanged, deterministic code.
 
 The peer's clock stands still. So a flow that reads no message lets its round's second pass itself.
 """
@@ -249,6 +249,67 @@ async def test_a_retry_in_an_earlier_round_does_not_turn_the_guard_off(rig):
     async with rig.worker():
         with pytest.raises(TaskFailedError, match="had already got beyond"):
             await sync.handle(task.task_id).result(timeout=TIMEOUT_S)
+
+
+async def test_a_flow_may_continue_after_a_step_that_has_replaced_its_last_one(rig):
+    async def publish() -> None:
+        is_publishing.set()
+        await asyncio.Event().wait()
+
+    def deploy(version):
+        new_app(rig)
+
+        @rig.app.flow("sync")
+        async def sync(number: int) -> str:
+            if number:
+                return "done"
+            await rig.node.let_pass(ROUND_MS)
+            await step(f"summary-{version}", rig.calls.update, [version])
+            if version == "old":
+                await step("publish", publish)
+            return sync.continue_as_new(1)
+
+        return sync
+
+    is_publishing = asyncio.Event()
+    task = await rig.start(deploy("old"), 0)
+    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
+        await is_publishing.wait()
+    sync = deploy("new")
+    async with rig.worker():
+        assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
+    assert rig.calls == {"old": 1, "new": 1}
+
+
+@pytest.mark.parametrize("is_clock_in_step", [False, True])
+async def test_a_round_that_ends_by_a_clock_must_read_it_in_a_step(rig, is_clock_in_step):
+    def clock() -> int:
+        return now_s
+
+    @rig.app.flow("chat")
+    async def chat(earlier: list[str]) -> list[str]:
+        start_s, answers = await step("start", clock), []
+        while (question := await inbox.next(timeout=DAY_S)) != "bye":
+            turn = len(answers)
+            answers.append((await step(f"answer-{turn}", rig.ask, question)).text)
+            seen_s = await step(f"now-{turn}", clock) if is_clock_in_step else clock()
+            if seen_s - start_s >= DAY_S:
+                return chat.continue_as_new(earlier + answers)
+        return earlier + answers
+
+    now_s = 0
+    await send(rig, task := await rig.start(chat, []), *"abc")
+    async with rig.worker():
+        await blocked(rig, task.task_id)
+        now_s = DAY_S
+        await send(rig, task, "d", "bye")
+        result = chat.handle(task.task_id).result(timeout=TIMEOUT_S)
+        if is_clock_in_step:
+            assert await result == [*"ABCD"]
+        else:
+            with pytest.raises(TaskFailedError, match="had already got beyond"):
+                await result
+    assert set(rig.calls.values()) == {1}
 
 
 async def test_a_retry_may_read_fewer_messages_than_arrived_during_the_failed_attempt(rig):
