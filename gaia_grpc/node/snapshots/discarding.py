@@ -28,6 +28,7 @@ Container = dict[object, object] | list[object] | set[object] | deque[object]
 
 def discard(machine: StateMachine) -> Iterator[None]:
     """Frees a state that nobody uses any more; yields after each slice of time."""
+    machine.release_snapshot()  # a cancelled snapshot may still have to close its encoder
     shared, _ = _structure(_shared_roots(), sys.maxsize)
     parts, large = _structure([machine], _LARGE)
     until_ns = time.perf_counter_ns() + SLICE_NS

@@ -9,6 +9,7 @@ import pytest
 from gaia_grpc.config import StorageConfig
 from gaia_grpc.errors import OutcomeUnknownError, StorageDamagedError, UnavailableError
 from tests.support.local_cluster import count_tasks, enqueue, until
+from tests.support.loop_errors import collect_loop_errors
 from tests.support.memory_stream import Faults
 from tests.support.patience import PATIENCE_S
 from tests.support.stream_cell import StreamCell, running_cell
@@ -71,6 +72,46 @@ async def test_a_replica_that_lags_behind_the_stream_takes_the_snapshot() -> Non
         assert cell.logs["n2"].status().restored_index > 0
         await write(cell, "n2", 1)
         assert await count_tasks(cell.logs["n2"]) == 41
+
+
+@pytest.mark.parametrize("cleanup_s", [0, 5])
+@pytest.mark.parametrize("stage", ["copy", "upload"])
+@in_virtual_time
+async def test_a_replica_that_catches_up_during_its_own_snapshot_gives_that_up(
+    monkeypatch: pytest.MonkeyPatch, stage: str, cleanup_s: float
+) -> None:
+    """The replaced state is freed before the cancelled snapshot has ended."""
+
+    async def hang(*_: object) -> None:
+        is_hanging.set()
+        try:
+            await asyncio.Event().wait()
+        finally:
+            await asyncio.sleep(cleanup_s)
+
+    errors, is_hanging, cell = collect_loop_errors(), asyncio.Event(), StreamCell()
+    cell.storage = FEW
+    async with running_cell("n1", "n2", cell=cell):
+        lagging = cell.logs["n2"]
+        if stage == "copy":
+            monkeypatch.setattr(lagging._running().snapshots, "_copy", hang)
+        else:
+            monkeypatch.setattr(cell.streams["n2"], "store_snapshot", hang)
+        taking = asyncio.create_task(lagging.take_snapshot(timeout_s=PATIENCE_S))
+        await is_hanging.wait()
+        monkeypatch.undo()
+        cell.streams["n2"].delay_s = 5.0
+        await write(cell, "n1", 40)
+        await until(lambda: cell.servers.first > lagging.status().applied_index + 1)
+        cell.streams["n2"].delay_s = 0.0
+        with pytest.raises(UnavailableError, match="the state was replaced"):
+            await taking
+        await cell.agree()
+        await write(cell, "n2", 1)
+        summary = await lagging.take_snapshot(timeout_s=PATIENCE_S)
+        assert summary.index > lagging.status().restored_index > 0
+        assert await count_tasks(lagging) == 41
+        assert (lagging.failed.done(), errors) == (False, [])
 
 
 @in_virtual_time
