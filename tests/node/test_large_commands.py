@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import itertools
 from dataclasses import replace
 from pathlib import Path
 from random import Random
@@ -59,6 +60,20 @@ def pieces_in(driver: NodeDriver) -> int:
     return sum(map(len, engine_of(driver).applier.machine._pieces._pieces.values()))
 
 
+def hold_pieces(driver: NodeDriver, after: int) -> asyncio.Event:
+    """Lets a leader send only so many pieces, until the returned event is set."""
+    room, may_go_on = engine_of(driver)._large._room, asyncio.Event()
+    real_acquire, numbers = room.acquire, itertools.count()
+
+    async def acquire() -> bool:
+        if next(numbers) >= after:
+            await may_go_on.wait()
+        return await real_acquire()
+
+    room.acquire = acquire
+    return may_go_on
+
+
 @pytest.mark.slow
 async def test_a_small_command_passes_a_large_one(tmp_path: Path) -> None:
     async with running(LocalCluster(tmp_path)) as cluster:
@@ -93,6 +108,7 @@ async def test_a_leader_that_dies_between_pieces_leaves_nothing_behind(
         await cluster.agree()
         caller, late = draw.sample([name for name in cluster.names if name != leader], 2)
         await cluster.crash(late)
+        may_go_on = hold_pieces(cluster.drivers[leader], after=45)  # `late` may start slowly
         calling = asyncio.create_task(
             cluster.drivers[caller].propose(large(60), timeout_s=PATIENCE_S)
         )
@@ -100,6 +116,7 @@ async def test_a_leader_that_dies_between_pieces_leaves_nothing_behind(
         await until(lambda: pieces_in(cluster.drivers[caller]) >= dies_at)
         await cluster.start(late)
         assert not calling.done()
+        may_go_on.set()
         await cluster.crash(leader)
         applied = await calling
         assert len(result_of(applied).tasks.tasks) == TASKS
