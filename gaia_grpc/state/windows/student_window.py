@@ -33,8 +33,9 @@ from gaia_grpc.state.windows.series import Series
 from gaia_grpc.state.windows.spellings import Spellings, name_of
 
 RETAINED_WINDOWS: Final = 2
-ROOT_BITS: Final = 128
-"""Bits of the number under the root; the root has half of them, more than a double."""
+ROOT_BITS: Final = 384
+"""Bits of the number under the root. The root has half of them: so many more than a double that
+cutting it off does not change how the result is rounded."""
 
 WINDOW_BYTES: Final = 1_500
 TYPE_BYTES: Final = 400

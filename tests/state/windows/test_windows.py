@@ -8,7 +8,7 @@ from decimal import Decimal, getcontext
 from fractions import Fraction
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from gaia_grpc.state.windows.series import CUT_AT_LEAST, Series
@@ -194,10 +194,11 @@ def test_types_that_nothing_is_left_of_are_swept() -> None:
 
 
 @given(st.lists(st.integers(-(9 * 10**15), 9 * 10**15), min_size=1, max_size=50))
-def test_the_deviation_is_exact_to_the_last_bit_but_one(values: list[int]) -> None:
+@example([0, 0, 0, 0, 423_909, -329_094_465_031, 10**15, -(10**15)])  # almost between two doubles
+def test_the_deviation_is_exact_to_the_last_bit(values: list[int]) -> None:
     squares = sum(value * value for value in values)
     found = standard_deviation(len(values), sum(values), squares)
-    assert found == pytest.approx(exact_deviation(values), rel=1e-15, abs=0)
+    assert found == exact_deviation(values)
 
 
 def test_the_deviation_of_large_close_values_does_not_cancel() -> None:
