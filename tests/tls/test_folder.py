@@ -139,14 +139,16 @@ def test_a_running_peer_renews_its_certificate_in_time(
     opened: Callable[..., TlsFolder], clock: Clock
 ) -> None:
     certificates_of = opened()
-    first = certificates_of.current
-    clock.now += timedelta(days=96)
-    assert not certificates_of.look()
-    assert certificates_of.current is first
-    clock.now += timedelta(days=2)
-    assert certificates_of.look()
-    assert validity(certificates_of.current.own.certificate)[1] == clock.now + timedelta(days=397)
-    assert not certificates_of.look()
+    for _ in range(2):
+        before = certificates_of.current
+        clock.now += timedelta(days=96)
+        assert not certificates_of.look()
+        assert certificates_of.current is before
+        clock.now += timedelta(days=2)
+        assert certificates_of.look()
+        _, end = validity(certificates_of.current.own.certificate)
+        assert end == clock.now + timedelta(days=397)
+        assert not certificates_of.look()
 
 
 def test_a_clock_that_is_set_right_after_the_start_gives_a_new_certificate(
@@ -164,10 +166,16 @@ def own_ca(path: Path, uuid: str = UUID) -> Pair:
     ca = make_ca(NOW)
     pair = make_peer_certificate(ca, make_key(), uuid, (), NOW)
     (path / "ca.key").unlink(missing_ok=True)
-    (path / "ca.pem").write_bytes(ca.certificate)
-    (path / "peer.pem").write_bytes(pair.certificate)
-    (path / "peer.key").write_bytes(pair.key)
+    replace_file(path / "ca.pem", ca.certificate)
+    replace_file(path / "peer.pem", pair.certificate)
+    replace_file(path / "peer.key", pair.key)
     return pair
+
+
+def replace_file(path, content):
+    """Gives the file a new inode, since two quick writes may get the same modification time."""
+    (draft := path.with_suffix(".new")).write_bytes(content)
+    draft.replace(path)
 
 
 def test_a_certificate_of_the_schools_own_ca_is_used_as_it_is(
@@ -181,6 +189,43 @@ def test_a_certificate_of_the_schools_own_ca_is_used_as_it_is(
     renewed = own_ca(tmp_path / "tls")
     assert certificates_of.look()
     assert certificates_of.current.own == renewed
+
+
+@pytest.mark.parametrize("fault", ["missing", "empty", "another key"])
+def test_a_fault_of_the_files_is_logged_once_each_time_that_it_returns(opened, tmp_path, fault):
+    own_ca(tmp_path / "tls")
+    key, certificates_of = tmp_path / "tls" / "peer.key", opened()
+    for _ in range(2):
+        before = certificates_of.current
+        if fault == "missing":
+            key.unlink()
+        else:
+            replace_file(key, make_key() if fault == "another key" else b"")
+        with structlog.testing.capture_logs() as logs:
+            assert [certificates_of.look(), certificates_of.look()] == [False, False]
+        assert [entry["event"] for entry in logs] == ["certificates_refused"]
+        assert certificates_of.current is before
+        renewed = own_ca(tmp_path / "tls")
+        assert certificates_of.look()
+        assert certificates_of.current.own == renewed
+
+
+def test_files_that_are_written_again_with_the_same_content_are_no_change(opened, tmp_path):
+    pair = own_ca(tmp_path / "tls")
+    certificates_of = opened()
+    replace_file(tmp_path / "tls" / "peer.pem", pair.certificate)
+    assert not certificates_of.look()
+
+
+def test_a_running_peer_stops_renewing_once_the_school_issues_its_certificate(
+    opened, tmp_path, clock
+):
+    certificates_of = opened()
+    pair = own_ca(tmp_path / "tls")
+    assert certificates_of.look()
+    clock.now += timedelta(days=380)
+    assert not certificates_of.look()
+    assert (certificates_of.current.own, certificates_of.authority()) == (pair, None)
 
 
 def test_the_first_end_is_that_of_what_the_peer_does_not_renew(
