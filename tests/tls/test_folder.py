@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+import os
 import ssl
 import subprocess
 import sys
@@ -191,7 +192,7 @@ def test_a_certificate_of_the_schools_own_ca_is_used_as_it_is(
     assert certificates_of.current.own == renewed
 
 
-@pytest.mark.parametrize("fault", ["missing", "empty", "another key"])
+@pytest.mark.parametrize("fault", ["missing", "empty", "replaced", "overwritten"])
 def test_a_fault_of_the_files_is_logged_once_each_time_that_it_returns(opened, tmp_path, fault):
     own_ca(tmp_path / "tls")
     key, certificates_of = tmp_path / "tls" / "peer.key", opened()
@@ -199,8 +200,11 @@ def test_a_fault_of_the_files_is_logged_once_each_time_that_it_returns(opened, t
         before = certificates_of.current
         if fault == "missing":
             key.unlink()
+        elif fault == "overwritten":  # as `cp -p` does: only the modification time differs
+            key.write_bytes(make_key())
+            os.utime(key, ns=(0, 0))
         else:
-            replace_file(key, make_key() if fault == "another key" else b"")
+            replace_file(key, make_key() if fault == "replaced" else b"")
         with structlog.testing.capture_logs() as logs:
             assert [certificates_of.look(), certificates_of.look()] == [False, False]
         assert [entry["event"] for entry in logs] == ["certificates_refused"]
