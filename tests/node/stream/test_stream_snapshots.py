@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from contextlib import suppress
 
 import pytest
 
@@ -74,6 +75,14 @@ async def test_a_replica_that_lags_behind_the_stream_takes_the_snapshot() -> Non
         assert await count_tasks(cell.logs["n2"]) == 41
 
 
+async def fall_behind(cell, name):
+    """Returns once the stream has dropped entries that this replica lacks."""
+    cell.streams[name].delay_s = 5.0
+    await write(cell, "n1", 40)
+    await until(lambda: cell.servers.first > cell.logs[name].status().applied_index + 1)
+    cell.streams[name].delay_s = 0.0
+
+
 @pytest.mark.parametrize("cleanup_s", [0, 5])
 @pytest.mark.parametrize("stage", ["copy", "upload"])
 @in_virtual_time
@@ -100,10 +109,7 @@ async def test_a_replica_that_catches_up_during_its_own_snapshot_gives_that_up(
         taking = asyncio.create_task(lagging.take_snapshot(timeout_s=PATIENCE_S))
         await is_hanging.wait()
         monkeypatch.undo()
-        cell.streams["n2"].delay_s = 5.0
-        await write(cell, "n1", 40)
-        await until(lambda: cell.servers.first > lagging.status().applied_index + 1)
-        cell.streams["n2"].delay_s = 0.0
+        await fall_behind(cell, "n2")
         with pytest.raises(UnavailableError, match="the state was replaced"):
             await taking
         await cell.agree()
@@ -112,6 +118,29 @@ async def test_a_replica_that_catches_up_during_its_own_snapshot_gives_that_up(
         assert summary.index > lagging.status().restored_index > 0
         assert await count_tasks(lagging) == 41
         assert (lagging.failed.done(), errors) == (False, [])
+
+
+@in_virtual_time
+async def test_an_upload_that_ignores_its_cancellation_does_not_replace_a_newer_snapshot(
+    monkeypatch,
+):
+    """nats-py swallows a cancellation that arrives together with a response."""
+
+    async def upload(*_):
+        is_hanging.set()
+        with suppress(asyncio.CancelledError):
+            await asyncio.Event().wait()
+
+    is_hanging, cell = asyncio.Event(), StreamCell()
+    cell.storage = FEW
+    async with running_cell("n1", "n2", cell=cell):
+        lagging = cell.logs["n2"]
+        monkeypatch.setattr(cell.streams["n2"], "store_snapshot", upload)
+        taking = asyncio.create_task(lagging.take_snapshot(timeout_s=PATIENCE_S))
+        await is_hanging.wait()
+        monkeypatch.undo()
+        await fall_behind(cell, "n2")
+        assert (await taking).index == lagging.status().restored_index > 1
 
 
 @in_virtual_time
