@@ -83,11 +83,11 @@ async def fall_behind(cell, name):
     cell.streams[name].delay_s = 0.0
 
 
-@pytest.mark.parametrize("cleanup_s", [0, 5])
+@pytest.mark.parametrize("ends_late", [False, True])
 @pytest.mark.parametrize("stage", ["copy", "upload"])
 @in_virtual_time
 async def test_a_replica_that_catches_up_during_its_own_snapshot_gives_that_up(
-    monkeypatch: pytest.MonkeyPatch, stage: str, cleanup_s: float
+    monkeypatch: pytest.MonkeyPatch, stage: str, ends_late: bool
 ) -> None:
     """The replaced state is freed before the cancelled snapshot has ended."""
 
@@ -96,7 +96,9 @@ async def test_a_replica_that_catches_up_during_its_own_snapshot_gives_that_up(
         try:
             await asyncio.Event().wait()
         finally:
-            await asyncio.sleep(cleanup_s)
+            if ends_late:
+                await until(lambda: lagging.status().restored_index > 0)
+                await until(lambda: not lagging._running()._restorer._unused)
 
     errors, is_hanging, cell = collect_loop_errors(), asyncio.Event(), StreamCell()
     cell.storage = FEW
