@@ -45,11 +45,16 @@ NO_DEADLINES_OR_KEEPALIVE = {
     ", timeout=deadline_s": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
 }
+NEW_SEQUENCE_FOR_EACH_RETRY = {
+    "batch.sent_at_ms = now_ms()": "batch.sequence += 1",
+    # After a lost response, gRPC would resend the same request before the sender's own retry.
+    "OPTIONS = {": 'OPTIONS = {"grpc.enable_retries": 0,',
+}
 SPOILT = [
     ("failover", "worker", NO_DEADLINES_OR_KEEPALIVE),
     ("cursor", "subscriber", {"request.after_sequence, request": "_, request"}),
     ("contract", "sender", {"in sys.stdin": "in []"}),
-    ("sequence", "sender", {"batch.sent_at_ms = now_ms()": "batch.sequence += 1"}),
+    ("sequence", "sender", NEW_SEQUENCE_FOR_EACH_RETRY),
     ("rate", "sender", {"del batch.metrics[:]": "del batch.metrics[:]; time.sleep(2)"}),
     ("session", "worker", {"register_again=True": "", "stopping.set()  #": "pass  #"}),
     ("renewal", "worker", {"list(running)": "[]"}),
