@@ -20,6 +20,7 @@ from google.protobuf.message import Message
 
 from gaia_grpc.cli.workers.running import Session
 from gaia_grpc.client import JSON, Client, Usage, Worker, new_task
+from gaia_grpc.client.connection import CLIENT_KEY
 from gaia_grpc.errors import PermissionDeniedError
 from tests.client.recording_peer import METHODS, RecordingPeer
 from tests.client.test_arguments import use
@@ -199,7 +200,9 @@ async def send(peer, method, arguments):
     peer.calls.clear()
     with suppress(PermissionDeniedError):
         await use(method, arguments)
-    return next((call for call in peer.calls if call.name != "GetStatus"), None) or peer.calls[-1]
+    # The SDK's own status check may arrive at any time. It does not name the client.
+    calls = [call for call in peer.calls if CLIENT_KEY in call.headers]
+    return next((call for call in calls if call.name != "GetStatus"), None) or calls[-1]
 
 
 def changes(before, after, expected):
