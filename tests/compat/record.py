@@ -14,8 +14,8 @@
                     answers.json
 
 and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `waits.py`, `mailboxes.py`,
-`long_flows.py`, `open_alerts.py`, `listing.py`, `doors.py` and `machine.py` add. Each CA lasts a
-century. Peers that open a record get the clock of its end, `wall_ms` in its answers.
+`long_flows.py`, `rounds.py`, `open_alerts.py`, `listing.py`, `doors.py` and `machine.py` add. Each
+CA lasts a century. Peers that open a record get the clock of its end, `wall_ms` in its answers.
 
 A record contains:
 
@@ -30,6 +30,7 @@ A record contains:
 - sleeping flows, early signals, the callers who own them, and alerts whose severity has fallen;
 - unread messages, races of waits, callers who follow a type, and students who were listed twice;
 - patched flows, woken flows with and without a fair key, kept losers of races, and paused sets;
+- flows in their second round, with unread messages or woken in a fair line;
 - a machine set up by `gaia init`, and the release's code.
 
 Older records omit features that their release did not have. No record contains a complete exchange
@@ -79,7 +80,16 @@ from gaia_grpc import __version__
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
-from tests.compat import fallbacks, flows, listing, long_flows, mailboxes, open_alerts, waits
+from tests.compat import (
+    fallbacks,
+    flows,
+    listing,
+    long_flows,
+    mailboxes,
+    open_alerts,
+    rounds,
+    waits,
+)
 from tests.compat.calls import Peer
 from tests.compat.doors import record_doors
 from tests.compat.interface import fields_of, pack, write
@@ -144,6 +154,7 @@ def record(folder: Path) -> None:
         "waits": fill_waits,
         "mailboxes": fill_mailboxes,
         "long_flows": fill_long_flows,
+        "rounds": fill_rounds,
         "alerts": fill_alerts,
         "listing": fill_listing,
     }
@@ -351,6 +362,21 @@ def fill_long_flows(kept: Path) -> dict[str, Any]:
             }
         keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
         return answers | {"claim_order": long.claim_order(), "finished": long.finish(shift_ms=0)}
+
+
+def fill_rounds(kept: Path) -> dict[str, Any]:
+    """Stores a secure peer with flows in their second round, and its backup; returns answers."""
+    with secure_peer(kept) as cluster:
+        chats = rounds.Rounds(cluster, kept / "files")
+        with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            answers = {
+                "paid_calls": chats.leave_waiting(peer),
+                "ids": chats.ids,
+                "observed": chats.observe(),
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
+        return answers | {"finished": chats.finish()}
 
 
 def fill_alerts(kept: Path) -> dict[str, Any]:

@@ -56,7 +56,7 @@ def test_the_newest_record_has_commands_of_every_role(tmp_path):
 def test_the_newest_record_has_every_kind_of_command(tmp_path):
     found = {
         command.WhichOneof("body")
-        for name in ("stored", "secure", "skips")
+        for name in ("stored", "secure", "skips", "rounds")
         for command in applied_again(Stored.unpack(NEWEST, f"{name}.tar.xz", tmp_path / name))
     }
     level = level_of(read_json(HERE / NEWEST / "answers.json"))
@@ -73,6 +73,7 @@ def test_the_newest_record_has_every_kind_of_command(tmp_path):
         ("waits", {"put_principal", "add_wait", "send_signal", "cancel_child_tasks"}),
         ("mailboxes", {"put_principal", "add_wait", "send_signal", "write_output"}),
         ("long_flows", {"add_wait", "send_signal", "write_output", "fail_task"}),
+        ("rounds", {"continue_as_new", "send_signal", "write_output"}),
         ("alerts", {"put_classroom", "publish_metrics"}),
         ("listing", {"put_classroom", "publish_metrics", "resolve_alert"}),
     ],
