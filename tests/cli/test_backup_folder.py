@@ -32,6 +32,7 @@ from gaia_grpc.recovery import (
     find_cluster_id,
     is_encrypted,
     read_contents,
+    read_meta,
     save_backup,
     seal_backup,
     verify_backup,
@@ -90,13 +91,15 @@ def test_keep_deletes_the_backups_of_this_cluster_and_no_others(
 
 
 @pytest.mark.slow
-def test_a_cluster_that_can_be_rolled_back_seals_without_a_label(
+def test_a_sealed_backup_without_a_label_is_read_with_its_passphrase(
     tmp_path: Path, released: Path
 ) -> None:
     found, path = verify_backup(released), tmp_path / name(1)
     assert find_cluster_id(released) == found.cluster_id
     save_backup(path, found.index, found.term, found.sha256, read_backup(released), b"secret")
-    assert read_label(path) == b""
+    assert read_label(path) == f"{found.cluster_id} {found.term} {found.index}".encode()
+    path = tmp_path / name(2)
+    write_backup(path, read_meta(released), read_backup(released), passphrase=b"secret", label=b"")
     assert (find_cluster_id(path), find_cluster_id(path, b"secret")) == (None, found.cluster_id)
     assert (read_contents(path), read_contents(path, b"secret")) == (None, found.contents)
     assert not found.contents.is_empty

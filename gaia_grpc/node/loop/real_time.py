@@ -73,20 +73,19 @@ class RealTime:
         applier: Applier,
         clock: Clock,
         *,
-        max_level: int,
         read_clocks: ReadClocks,
         propose_first: Callable[[bytes], Awaitable[Applied]],
         wake: Callable[[], None],
         read_timeout_s: float = 0.0,
     ) -> None:
-        """`max_level` is this peer's feature level. `propose_first` passes all that wait.
+        """`propose_first` passes all that wait.
 
         `read_timeout_s` is extra time for `read_clocks`, if that has a timeout of its own.
         """
         self._timeout_s = CHECK_TIMEOUT_S + read_timeout_s
         self._applier = applier
         self._clock = clock
-        self._may_renew = max_level >= CALENDAR_LEVEL
+        self._may_renew = True
         self._now_ms = 0
         """Log time when it was last told; that happens at each tick."""
         self._read_clocks = read_clocks

@@ -47,4 +47,4 @@ def test_one_that_does_not_fit_is_found(wrong, monkeypatch):
 
 def test_a_query_cannot_have_a_check_that_sets_an_owner():
     with pytest.raises(InvariantError, match="may change the state"):
-        Query(1, Check.SESSION)
+        Query(Check.SESSION)

@@ -10,7 +10,7 @@ from gaia.command.v1 import command_pb2
 from gaia_grpc.errors import InvalidArgumentError, InvariantError
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL, check_command
-from gaia_grpc.state.base.declarations import COMMANDS, QUERIES
+from gaia_grpc.state.base.declarations import COMMANDS
 from gaia_grpc.state.base.setting_table import ROWS, SINCE_LEVELS
 from gaia_grpc.state.machine import StateMachine
 from tests.state.harness import Log, command
@@ -24,7 +24,7 @@ def founded(level: int) -> Log:
 
 
 def test_each_declared_level_exists() -> None:
-    levels = {each.level for each in (COMMANDS | QUERIES).values()}
+    levels = {each.level for each in COMMANDS.values()}
     assert levels <= set(range(FIRST_LEVEL, FEATURE_LEVEL + 1))
 
 
