@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc import recovery
 from gaia_grpc.errors import ConfigError, NotFoundError, StartupError, StorageDamagedError
 from gaia_grpc.node.members.membership import decode_configuration
+from gaia_grpc.offline import recovery
+from gaia_grpc.offline.recovery import back_up_directory, restore_directory, verify_backup
 from gaia_grpc.raft.types import EntryKind, HardState, Index, NodeId, SnapshotMeta, Term, WriteBatch
-from gaia_grpc.recovery import back_up_directory, restore_directory, verify_backup
 from gaia_grpc.storage.backup_file import read_backup, write_backup
 from gaia_grpc.storage.directory import DataDirectory
 from tests.state.harness import START_MS, Log

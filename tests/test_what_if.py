@@ -7,7 +7,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.what_if import alerts_of, differences
+from gaia_grpc.offline.what_if import alerts_of, differences
 from tests.state.metrics.lessons import ROOM, Lesson
 
 NO_MODEL = [("detector.min_decisions", "1000")]

@@ -24,7 +24,7 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
-    from gaia_grpc.what_if import Difference
+    from gaia_grpc.offline.what_if import Difference
 
 MOST_WINDOWS = 1_000_000
 NAMES = ("what", "time", "studentId", "appName", "before", "after")
@@ -54,7 +54,7 @@ def replay_alerts(
     Uses the stored input of the detector, in steps of 5 s. Nothing in the cluster changes.
     Requests for help and alerts for wrong written answers are not part of that input.
     """
-    from gaia_grpc.what_if import differences
+    from gaia_grpc.offline.what_if import differences
 
     pairs = [_parse_setting(change) for change in changes or ()]
     length = parse_duration("--since", since)

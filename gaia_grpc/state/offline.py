@@ -1,7 +1,7 @@
 """A state machine in the own process, without peers: it turns metrics into alerts.
 
-"What if" questions (what_if.py) and the evaluation of the detector use it. Their log time stands
-still, which changes nothing on a named timeline: its clock comes from the batches.
+"What if" questions (offline/what_if.py) and the evaluation of the detector use it. Their log time
+stands still, which changes nothing on a named timeline: its clock comes from the batches.
 """
 
 from __future__ import annotations

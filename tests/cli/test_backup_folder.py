@@ -27,8 +27,7 @@ from gaia_grpc.cli.upkeep.setup_copy import (
 from gaia_grpc.common.wire import varint
 from gaia_grpc.errors import StorageError, StorageFullError
 from gaia_grpc.node.snapshots.contents import count_contents
-from gaia_grpc.raft.types import Index, SnapshotMeta, Term
-from gaia_grpc.recovery import (
+from gaia_grpc.offline.recovery import (
     find_cluster_id,
     is_encrypted,
     read_contents,
@@ -37,6 +36,7 @@ from gaia_grpc.recovery import (
     seal_backup,
     verify_backup,
 )
+from gaia_grpc.raft.types import Index, SnapshotMeta, Term
 from gaia_grpc.storage.backup_file import read_backup, read_label, write_backup
 from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia

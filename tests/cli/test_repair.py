@@ -8,12 +8,12 @@ from unittest.mock import Mock
 import pytest
 from gaia.cluster.v1 import cluster_pb2
 
-from gaia_grpc import repair
 from gaia_grpc.cli import status
 from gaia_grpc.cli.commands import make_program
 from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import doctor, stopped_peers
 from gaia_grpc.errors import StartupError, StorageDamagedError
+from gaia_grpc.offline import repair
 from gaia_grpc.raft.types import Entry, EntryKind
 from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.commands import FEATURE_LEVEL

@@ -24,7 +24,7 @@ from typing import Any
 from unittest import mock
 
 from gaia_grpc import __version__
-from gaia_grpc.recovery import read_archive, write_archive
+from gaia_grpc.offline.recovery import read_archive, write_archive
 from gaia_grpc.tls import certificates, folder
 from tests.cli.init.school import NAME, Machine, make_machines, write_inputs
 from tests.compat.calls import Peer

@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from gaia_grpc.offline.repair import repair_directory
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.repair import repair_directory
 from gaia_grpc.storage.directory import DataDirectory
 from tests.storage.recording import Operation, record, replayed
 from tests.storage.test_crash_points import FATES, needs_strace

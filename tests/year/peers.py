@@ -6,11 +6,11 @@ from dataclasses import replace
 
 from gaia.command.v1 import command_pb2, query_pb2
 
-from gaia_grpc import recovery
 from gaia_grpc.config import StorageConfig
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.node.loop import real_time
 from gaia_grpc.node.members import clocks
+from gaia_grpc.offline import recovery
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.storage.backup_file import read_backup
 from tests.state.snapshot_checks import restored, whole

@@ -53,7 +53,7 @@ def is_ahead(path: Path, now: datetime) -> bool:
 
 def read_folder(folder: Path, passphrase: bytes) -> list[Stored]:
     """Returns all `*.backup` files in the order of their names."""
-    from gaia_grpc.recovery import find_cluster_id, find_position
+    from gaia_grpc.offline.recovery import find_cluster_id, find_position
 
     try:
         paths = sorted(each for each in folder.iterdir() if each.suffix == ".backup")

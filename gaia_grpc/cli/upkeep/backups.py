@@ -108,7 +108,7 @@ def check_clear(folder: Path) -> Iterator[Finding]:
 
 
 def _check_contents(file: Path, passphrase: bytes) -> Finding:
-    from gaia_grpc.recovery import read_contents
+    from gaia_grpc.offline.recovery import read_contents
 
     subject = "newest backup"
     try:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from gaia_grpc.cli.output import counted, printable
 
 if TYPE_CHECKING:
-    from gaia_grpc.recovery import Contents, Principal
+    from gaia_grpc.offline.recovery import Contents, Principal
 
 MAX_NAMES = 50
 """Names shown for one role. A school may have a principal for each tablet."""

@@ -14,7 +14,7 @@ from grpc_health.v1 import health_pb2, health_pb2_grpc
 from gaia_grpc.errors import StartupError
 
 if TYPE_CHECKING:
-    from gaia_grpc.recovery import Recovered
+    from gaia_grpc.offline.recovery import Recovered
 
 START_TIMEOUT_S = 120.0
 STOP_TIMEOUT_S = 30.0
@@ -26,7 +26,7 @@ def run_drill(file: Path, passphrase: bytes) -> tuple[Recovered, float]:
 
     Raises `StartupError`, and the errors of `restore_directory`.
     """
-    from gaia_grpc.recovery import restore_directory
+    from gaia_grpc.offline.recovery import restore_directory
     from gaia_grpc.testing.process import PeerProcess, free_ports, peer_environment
 
     began_s = time.monotonic()

@@ -57,7 +57,7 @@ def spellings(typed: bytes) -> list[bytes]:
 
 def find_spelling(typed: bytes, place: Path) -> bytes | None:
     """Returns the spelling that opens a backup, or a file of a folder; None if none does."""
-    from gaia_grpc.recovery import read_meta
+    from gaia_grpc.offline.recovery import read_meta
 
     files = find_files(place if place.is_dir() else place.parent, sealed=True)
     # The newest backups come first. A clear backup may still have a sealed copy beside it.
@@ -74,7 +74,7 @@ def find_spelling(typed: bytes, place: Path) -> bytes | None:
 
 def find_files(folder: Path, *, sealed: bool) -> list[Path]:
     """Returns the backups and copies of a folder that are encrypted, or those that are not."""
-    from gaia_grpc.recovery import is_encrypted
+    from gaia_grpc.offline.recovery import is_encrypted
 
     found = []
     for path in sorted({*folder.glob("*.backup"), *folder.glob("setup-*.sealed")}):

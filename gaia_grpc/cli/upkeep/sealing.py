@@ -16,7 +16,7 @@ def seal_folder(
 
     Those of any other cluster stay, since its operator may not have this passphrase.
     """
-    from gaia_grpc.recovery import is_encrypted, seal_backup
+    from gaia_grpc.offline.recovery import is_encrypted, seal_backup
 
     own = {cluster_id}
     for other in setup_copy.find_clear_copies(folder):

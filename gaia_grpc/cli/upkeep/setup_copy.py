@@ -65,7 +65,7 @@ def find_setup(backups: Path, passphrase: bytes = b"") -> SavedSetup:
     Raises `PassphraseNeededError`, `StorageError` for a wrong passphrase, and `ConfigError`.
     A passphrase that nothing needs is ignored.
     """
-    from gaia_grpc.recovery import is_encrypted
+    from gaia_grpc.offline.recovery import is_encrypted
 
     newest = find_newest(backups, passphrase)
     source, files = _read_setup(newest, passphrase)
@@ -94,7 +94,7 @@ def unpack_setup(backup: Path, target: Path, passphrase: bytes) -> Path:
 
 
 def _read_setup(backup: Path, passphrase: bytes) -> tuple[Path, Files]:
-    from gaia_grpc.recovery import find_cluster_id, is_encrypted, read_meta
+    from gaia_grpc.offline.recovery import find_cluster_id, is_encrypted, read_meta
 
     if is_encrypted(backup):
         if not passphrase:
@@ -246,7 +246,7 @@ def _find_archives(folder: Path) -> list[Path]:
 
 def _read_first(archives: list[Path], passphrase: bytes) -> tuple[Path, Files]:
     """Reads the first archive that the passphrase opens; else raises the error of the first."""
-    from gaia_grpc.recovery import read_archive
+    from gaia_grpc.offline.recovery import read_archive
 
     errors = []
     for archive in archives:
@@ -259,7 +259,7 @@ def _read_first(archives: list[Path], passphrase: bytes) -> tuple[Path, Files]:
 
 def _seal(folder: Path, files: Files, passphrase: bytes, opened: Path | None) -> Iterator[str]:
     """Writes the archive in place of `opened`, so that each passphrase has only one."""
-    from gaia_grpc.recovery import write_archive
+    from gaia_grpc.offline.recovery import write_archive
 
     archive = _archive(folder)
     if opened != archive and archive.exists():

@@ -24,7 +24,7 @@ def check_log(data_dir: Path | None, answers: Answers) -> Iterator[Finding]:
     """
     if data_dir is None or not os.path.isfile(data_dir / "raft.db"):
         return
-    from gaia_grpc.repair import find_failure
+    from gaia_grpc.offline.repair import find_failure
 
     subject = f"log in {data_dir}"
     for attempts_left in reversed(range(ATTEMPTS)):

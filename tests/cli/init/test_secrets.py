@@ -9,7 +9,7 @@ import pytest
 from gaia_grpc.cli.init.peer import Peer
 from gaia_grpc.cli.upkeep.setup_copy import save_setup
 from gaia_grpc.errors import StartupError
-from gaia_grpc.recovery import is_encrypted
+from gaia_grpc.offline.recovery import is_encrypted
 from gaia_grpc.testing import Cluster
 from tests.cli.init.school import answering
 

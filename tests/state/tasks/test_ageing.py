@@ -7,7 +7,7 @@ import random
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.recovery import MAX_WALL_MS
+from gaia_grpc.offline.recovery import MAX_WALL_MS
 from gaia_grpc.state.tasks.pending_index import order_key
 from gaia_grpc.state.tasks.record import Task
 from tests.state.harness import Log

@@ -8,7 +8,8 @@ from copy import deepcopy
 
 import grpc
 
-from gaia_grpc import errors, recovery
+from gaia_grpc import errors
+from gaia_grpc.offline import recovery
 from tests.sim.system.faults.operations import add_empty_peer
 from tests.sim.system.users.mirrors import Mirrors, Records
 from tests.sim.system.users.raw import TRANSIENT, RawClient

@@ -17,8 +17,8 @@ from pathlib import Path
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.errors import FailedPreconditionError
+from gaia_grpc.offline.recovery import load_snapshot
 from gaia_grpc.raft.types import Entry, EntryKind, WriteBatch
-from gaia_grpc.recovery import load_snapshot
 from gaia_grpc.state.base.failure import ApplyError, Stage
 from gaia_grpc.state.locks.store import LEASE_TIMER
 from gaia_grpc.state.machine import StateMachine
