@@ -35,18 +35,21 @@ TIMED_OUT = (408, 504, 524)
 """Somebody on the way gave up, and the model may have run on."""
 REPEATABLE = (408, 409, 429)
 """Like a status from 500 on."""
+SPENT = "has reached the account's spending limit"
+NO_CREDIT = "has no credit left for the account, or has reached its spending limit"
 BY_BODY = {
-    "has reached the account's spending limit": re.compile(
-        "spend_limit|usage_limit|API usage limits|budget_exceeded"
-    ),
-    "has no credit left for the account, or has reached its spending limit": re.compile(
-        "insufficient_quota|credit.balance|billing_error|billing_not_active"
-    ),
+    SPENT: re.compile("spend_limit|usage_limit|API usage limits|budget_exceeded"),
+    NO_CREDIT: re.compile("insufficient_quota|credit.balance|billing_error|billing_not_active"),
     "has disabled the account": re.compile("organization_on_hold|organization has been disabled"),
     "can't use the account's encryption key": re.compile("cmek_(key_dis|key_net|not_app)"),
     "refuses the key": re.compile("API_KEY_INVALID|API key not valid"),
 }
 """Refusals of a whole account that come as 400 or 429."""
+NO_STORE = "does not take the field `store`"
+_NAMES_STORE = re.compile(
+    r"""["'`.]store\\*["'`](?!\s*:\s*[Ff]alse)|arguments? supplied: (?:\w+, )*store\b"""
+)
+"""The field by its name. With its value, it is only a part of the request that an error quotes."""
 
 
 class Trouble(enum.Enum):
@@ -82,6 +85,11 @@ class ModelError(Exception):
         return self.after_s or usual.get(self.trouble)
 
     @property
+    def is_about_money(self) -> bool:
+        """Whether it ends with the month or a payment, while the worker's options stay the same."""
+        return self.status == 402 or self.text in (SPENT, NO_CREDIT)
+
+    @property
     def is_unexplained(self) -> bool:
         """Whether the request was invalid for a reason that this module does not know."""
         return self.status in (400, 422) and self.text not in BY_BODY
@@ -95,10 +103,13 @@ def status_error(status: int, headers: Mapping[str, str], body: str) -> ModelErr
         for text, pattern in BY_BODY.items():
             if pattern.search(body):
                 return ModelError(Trouble.REJECTED, text, status)
-    if status < 500 and status not in REPEATABLE:
+    if status in (400, 422) and _NAMES_STORE.search(body):
+        return ModelError(Trouble.REJECTED, NO_STORE, status)
+    after_s = retry_after_s(headers, datetime.now(UTC))
+    # A 402 that names a time to wait, as one of OpenRouter may, passes without a payment.
+    if status < 500 and status not in REPEATABLE and not (status == 402 and after_s):
         return ModelError(Trouble.REJECTED, BY_STATUS.get(status, "rejects the request"), status)
     trouble = Trouble.UNKNOWN if status in TIMED_OUT else Trouble.TRANSIENT
-    after_s = retry_after_s(headers, datetime.now(UTC))
     return ModelError(trouble, BY_STATUS.get(status, "has failed"), status, after_s)
 
 

@@ -150,7 +150,8 @@ class ModelGrader:
             least = self.provider.least_reasoning
             why += f"; a model that thinks may need --max-tokens, or --reasoning {least}"
         text = f"{self.name} at {self.provider.endpoint.base_url} can't grade: {why}"
-        return ConfigError(text) if call.trouble is Trouble.REJECTED else StartupError(text)
+        is_final = call.trouble is Trouble.REJECTED and not (error and error.is_about_money)
+        return ConfigError(text) if is_final else StartupError(text)
 
     async def _ask_example(self, timeout_s: float) -> Call:
         prompt = cast("Prompt", write_prompt(EXAMPLE, (), EXAMPLE_ANSWER))

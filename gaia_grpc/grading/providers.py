@@ -16,7 +16,7 @@ from types import ModuleType
 from typing import Any, ClassVar, NamedTuple
 
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.grading.failures import ModelError, Trouble, status_error
+from gaia_grpc.grading.failures import NO_STORE, ModelError, Trouble, status_error
 from gaia_grpc.grading.prompt import INSTRUCTIONS, Prompt
 
 TIMEOUT_S = 60.0
@@ -170,7 +170,9 @@ class Dialect(NamedTuple):
     """Local servers know only `max_tokens`. Reasoning models refuse it, or a `temperature`."""
 
 
-DIALECTS = tuple(Dialect(store, classic) for store in (True, False) for classic in (True, False))
+FAILED_ENDS = ("error", "insufficient_system_resource")
+EARLY_ENDS = ("length", "model_length", "content_filter")
+"""Servers have many words for a reply's regular end, so any other one is judged by its JSON."""
 
 
 class OpenAI(Provider):
@@ -178,7 +180,7 @@ class OpenAI(Provider):
 
     package = "openai"
     key_variable = "OPENAI_API_KEY"
-    _dialect = DIALECTS[0]
+    _dialect = Dialect(has_store=True, is_classic=True)
 
     def _connect(self, sdk: ModuleType, **options: object) -> Any:
         if self.endpoint.api_version:
@@ -187,15 +189,24 @@ class OpenAI(Provider):
         return sdk.AsyncOpenAI(**options)
 
     async def ask_example(self, prompt: Prompt, timeout_s: float) -> Reply:
-        """Also finds the server's dialect, by trying: each server words its refusal differently."""
-        refusals = []
-        for dialect in dict.fromkeys((self._dialect, *DIALECTS)):
+        """Also finds the server's dialect, by trying: each server words its refusal differently.
+
+        But `store` is left out only after a refusal that names it. Any other error may have passed
+        by the next try, which would then seem to prove that the field was the cause.
+        """
+        forms = (self._dialect.is_classic, not self._dialect.is_classic)
+        waiting, refusals = [Dialect(True, each) for each in forms], []
+        while waiting:
+            dialect = waiting.pop(0)
             try:
                 reply = await self._call(self._complete(prompt, dialect), timeout_s)
             except ModelError as error:
                 if not error.is_unexplained:
                     raise
-                refusals.append(error)
+                if dialect.has_store and error.text == NO_STORE:
+                    waiting = [Dialect(False, each) for each in forms]
+                else:
+                    refusals.append(error)
             else:
                 self._dialect = dialect
                 return reply
@@ -232,7 +243,9 @@ class OpenAI(Provider):
         if getattr(completion, "error", None) and not completion.choices:
             raise ModelError(Trouble.TRANSIENT, "has failed")  # a gateway's error with status 200
         choice = completion.choices[0]
-        text = _text_of(choice.message.content) if choice.finish_reason == "stop" else ""
+        if choice.finish_reason in FAILED_ENDS:
+            raise ModelError(Trouble.UNKNOWN, "has failed during its reply")
+        text = "" if choice.finish_reason in EARLY_ENDS else _text_of(choice.message.content)
         return Reply(text, None if completion.usage is None else _billed(completion.usage))
 
 

@@ -10,7 +10,7 @@ import pytest
 
 from gaia_grpc.cli.workers import choices
 from gaia_grpc.client import Usage
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, StartupError
 from gaia_grpc.grading.corpus import Exercise
 from gaia_grpc.grading.failures import Trouble, retry_after_s, status_error
 from gaia_grpc.grading.marks import Marked, Question
@@ -107,6 +107,46 @@ async def test_a_grader_follows_each_change_of_the_server_behind_its_address(sta
             assert (await grade(grader)).mark, unknown
 
 
+@pytest.mark.parametrize("server", ["OpenAI", "OpenAI, reasoning"])
+@pytest.mark.parametrize("error", [{}, {"message": "Could not store the request."}], ids=str)
+async def test_no_unrelated_error_lets_the_provider_keep_answers(stand_in, server, error):
+    """Without a message, the stand-in's error quotes the request, and so the field."""
+    stand_in.unknown, _ = DIALECTS[server]
+    grader = stand_in.grader("openai")
+    async with aclosing(grader.provider):
+        await grader.check()
+        for errors in range(1, 6):
+            stand_in.script = [Says(status=400, error=error)] * errors
+            while not (await grade(grader)).mark:
+                pass
+    assert {call.body.get("store") for call in stand_in.calls} == {False}
+
+
+async def test_each_example_asks_again_that_nothing_is_kept(stand_in):
+    stand_in.unknown, _ = DIALECTS["Gemini"]
+    grader = stand_in.grader("openai")
+    async with aclosing(grader.provider):
+        await grader.check()
+        stand_in.unknown, stand_in.script = {}, [FAILURES["failed"].says]
+        await grade(grader)
+        assert (await grade(grader)).mark
+    assert stand_in.calls[-1].body.get("store") is False
+
+
+@pytest.mark.parametrize("api", APIS)
+async def test_a_start_without_money_may_be_repeated_and_one_with_a_wrong_key_not(stand_in, api):
+    """The unit of systemd starts a worker again unless it ends with a `ConfigError`."""
+    passing = ("spending limit", "low credit", "payment", "project's limit", "no credit")
+    ends = dict.fromkeys(passing, StartupError) | {"key": ConfigError, "rejected": ConfigError}
+    grader = stand_in.grader(api)
+    async with aclosing(grader.provider):
+        for name, kind in ends.items():
+            stand_in.usual = FAILURES[name].says
+            with pytest.raises((StartupError, ConfigError)) as raised:
+                await grader.check()
+            assert raised.type is kind, name
+
+
 async def test_the_options_for_azure_and_for_thinking_reach_the_server(stand_in):
     url = f"{stand_in.url}/openai/deployments/m?api-version=2024-10-21"
     options = {"call_timeout": "2m", "max_tokens": 8_000, "reasoning": "low"}
@@ -142,7 +182,7 @@ async def test_a_trial_goes_on_after_a_refused_text_and_ends_if_all_are_refused(
         stand_in.usual = FAILURES["spending limit"].says
         with pytest.raises(ExceptionGroup) as raised:
             await hold_trial(grader, exercises, 2, 1)
-    assert raised.group_contains(ConfigError, match="spending limit")
+    assert raised.group_contains(StartupError, match="spending limit")
 
 
 @pytest.mark.parametrize(

@@ -18,6 +18,7 @@ HTML = {"content-type": "text/html"}
 SPENT = "has reached the account's spending limit"
 NO_CREDIT = "has no credit left for the account, or has reached its spending limit"
 NO_API = "sent something that is no reply of its API"
+MIDWAY = "has failed during its reply"
 NO_REPLY = "the model refused, or its reply was cut off"
 
 
@@ -66,6 +67,7 @@ FAILURES = {
     "key with 400": error(400, "refuses the key", 300, details=[{"reason": "API_KEY_INVALID"}]),
     "key": error(401, "refuses the key", 300),
     "payment": error(402, "asks for payment", 300),
+    "payment for now": error(402, "asks for payment", 600, retried=True, headers=LATER),
     "forbidden": error(403, "to use the model", 300),
     "unknown model": error(404, "or the base URL is wrong", 300),
     "request timeout": error(408, "timed out", 90, retried=True, books=ESTIMATE),
@@ -97,6 +99,12 @@ FAILURES = {
     "error with 200": Failure(
         Says(body='{"error": {"code": 502}}'), "has failed", None, retried=True, apis=OPENAI
     ),
+    "failed midway": Failure(Says('{"p1": tr', end="error"), MIDWAY, 90, True, ESTIMATE, OPENAI),
+    "out of resources": Failure(
+        Says("", end="insufficient_system_resource"), MIDWAY, 90, True, ESTIMATE, OPENAI
+    ),
+    "filtered": Failure(Says(end="content_filter"), NO_REPLY, 90, books=TOKENS, apis=OPENAI),
+    "context full": Failure(Says(end="model_length"), NO_REPLY, 90, books=TOKENS, apis=OPENAI),
     "dropped": Failure(Says(end="drop"), "broke the connection", 90, True, ESTIMATE),
     "page": Failure(Says(body="<html>Pixies</html>", headers=HTML), NO_API, 90, True, ESTIMATE),
     "no JSON": Failure(Says(body="Pixies"), NO_API, 90, True, ESTIMATE),
@@ -128,6 +136,8 @@ SUCCESSES = {
     "plain": Success(Says()),
     "fenced": Success(Says(f"```json\n{json.dumps(WRONG)}\n```\n")),
     "thinking in the text": Success(Says(f"<think>\n{{so}}\n</think>\n\n{json.dumps(WRONG)}")),
+    "ended by eos": Success(Says(end="eos"), apis=OPENAI),
+    "ended without a reason": Success(Says(end=None), apis=OPENAI),
     "in parts": Success(Says(in_parts=True), apis=OPENAI),
     "thinking in the reply's tokens": Success(thought(30, total_tokens=550), apis=OPENAI),
     "thinking only in the total": Success(Says(usage={"total_tokens": 1_450}), (500, 950), OPENAI),
@@ -139,6 +149,11 @@ SUCCESSES = {
 }
 
 INVALID = Says(status=400, error={"param": None})
+NO_STORE = {
+    "Gemini": Says(status=400, error={"message": 'Unknown name "store": Cannot find field.'}),
+    "Mistral": Says(status=422, error={"type": "extra_forbidden", "loc": ["body", "store"]}),
+    "Azure": Says(status=400, error={"message": "Unrecognized request argument supplied: store"}),
+}
 DIALECTS = {
     "OpenAI": ({}, {"store", "max_tokens", "temperature"}),
     "OpenAI, reasoning": (
@@ -146,9 +161,13 @@ DIALECTS = {
         {"store", "max_completion_tokens"},
     ),
     "LiteLLM, reasoning": ({"temperature": INVALID}, {"store", "max_completion_tokens"}),
-    "Gemini": ({"store": INVALID}, {"max_tokens", "temperature"}),
+    "Gemini": ({"store": NO_STORE["Gemini"]}, {"max_tokens", "temperature"}),
+    "Azure, old and reasoning": (
+        {"max_tokens": INVALID, "store": NO_STORE["Azure"]},
+        {"max_completion_tokens"},
+    ),
     "Mistral": (
-        dict.fromkeys(("store", "max_completion_tokens"), Says(status=422)),
+        {"store": NO_STORE["Mistral"], "max_completion_tokens": Says(status=422)},
         {"max_tokens", "temperature"},
     ),
 }

@@ -33,7 +33,9 @@ class Says:
     body: str | None = None
     """Replaces the whole reply of the API."""
     end: str = "done"
-    """Or `cut`, `refusal`, and `drop`, which closes the connection instead."""
+    """Or `cut`, `refusal`, and `drop`, which closes the connection instead.
+
+    With OpenAI's API, any other value is the `finish_reason`."""
     tokens: tuple | None = (500, 50)
     usage: dict = field(default_factory=dict)
     """More fields of the usage."""
@@ -153,6 +155,7 @@ def _completion(says):
     elif says.in_parts:
         thinking = {"type": "thinking", "thinking": [{"type": "text", "text": "Let me see."}]}
         said = {"content": [thinking, {"type": "text", "text": _text(says)}]}
-    choice = {"message": said, "finish_reason": "length" if says.end == "cut" else "stop"}
+    reason = {"done": "stop", "refusal": "stop", "cut": "length"}.get(says.end, says.end)
+    choice = {"message": said, "finish_reason": reason}
     usage = says.tokens and {"prompt_tokens": says.tokens[0], "completion_tokens": says.tokens[1]}
     return {"object": "chat.completion", "choices": [choice], "usage": usage and usage | says.usage}
