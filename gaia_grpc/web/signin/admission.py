@@ -238,8 +238,12 @@ class Admission:
         key = self._platforms.key
         try:
             async with asyncio.timeout(limit_s):
-                return await courses.read_members(self._remote, key, platform, visit.members_url)
+                found = await courses.read_members(self._remote, key, platform, visit.members_url)
         except (RefusalError, TimeoutError) as error:
             detail = error.detail if isinstance(error, RefusalError) else "the LMS is too slow"
-            log.warning("members_unreadable", classroom=visit.classroom_id, detail=detail)
-            return None
+        else:
+            if visit.person_id not in found.unclear_ids:
+                return found
+            detail = "the list's entry for the visitor can't be read"
+        log.warning("members_unreadable", classroom=visit.classroom_id, detail=detail)
+        return None

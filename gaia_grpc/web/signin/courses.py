@@ -117,18 +117,33 @@ class Members:
     teacher_ids: set[str] = field(default_factory=set)
     student_ids: set[str] = field(default_factory=set)
     names: dict[str, Name] = field(default_factory=dict)
+    unclear_ids: set[str] = field(default_factory=set)
+    """Those whose status or roles can't be read. They keep what they have."""
 
     def has(self, person_id: str) -> bool:
         return person_id in self.teacher_ids or person_id in self.student_ids
 
-    def add(self, platform: Platform, member: Json) -> None:
-        given = text_in(member, "user_id")
-        if given and member.get("status", "Active") == "Active":
-            role, person_id = role_in_course(member.get("roles")), id_at(platform, given)
-            if role in (TEACHER, STUDENT):
-                (self.teacher_ids if role == TEACHER else self.student_ids).add(person_id)
-                if name := name_in(member):
-                    self.names[person_id] = name
+    def add(self, platform: Platform, member: object) -> bool:
+        """Returns whether the entry can be read."""
+        if not isinstance(member, dict):
+            return False
+        number = member.get("user_id")  # Classera sends one
+        given = str(number) if type(number) is int else text_in(member, "user_id")
+        if not given:
+            return False
+        person_id, roles = id_at(platform, given), member.get("roles")
+        status = "active" if member.get("status") is None else text_in(member, "status").lower()
+        if status in ("inactive", "deleted"):
+            return True
+        has_roles = isinstance(roles, list) and all(isinstance(each, str) for each in roles)
+        if status != "active" or not has_roles:
+            self.unclear_ids.add(person_id)
+            return False
+        if (role := role_in_course(roles)) in (TEACHER, STUDENT):
+            (self.teacher_ids if role == TEACHER else self.student_ids).add(person_id)
+            if name := name_in(member):
+                self.names[person_id] = name
+        return True
 
 
 async def read_members(remote: Remote, key: RSAKey, platform: Platform, url: str) -> Members:
@@ -142,16 +157,18 @@ async def read_list(remote: Remote, token: str, platform: Platform, url: str) ->
     """The same with an access token."""
     bearer = f"Bearer {token}"
     members = Members()
+    readable: set[bool] = set()
     for _ in range(MAX_PAGES):
         page = await remote.ask(url, accept=_CONTAINER, authorization=bearer)
         listed = page.json.get("members")
         if not isinstance(listed, list):
             raise RefusalError("setup", "the list of members has another form")
-        for each in listed:
-            members.add(platform, each)
+        readable.update(members.add(platform, each) for each in listed)
         if len(members.student_ids) > MAX_STUDENTS:
             break
         if not page.next_url:
+            if readable == {False}:
+                raise RefusalError("setup", "no member of the list can be read")
             return members
         try:
             before, url = url, urljoin(url, page.next_url)

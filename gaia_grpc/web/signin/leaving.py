@@ -72,7 +72,7 @@ class CourseCheck:
         teacher_id = self.visit.person_id
         members = await courses.read_list(self.remote, token, self.platform, classroom.members_url)
         may_assist = not self.trusts_roles and teacher_id in members.student_ids
-        if teacher_id not in members.teacher_ids and not may_assist:
+        if teacher_id not in members.teacher_ids | members.unclear_ids and not may_assist:
             request = ChangeClassroomRequest(
                 classroom_id=classroom.classroom_id, remove_teacher_ids=[teacher_id]
             )

@@ -19,7 +19,7 @@ from urllib.parse import quote_plus, unquote_plus, urlsplit
 import httpx
 import structlog
 from joserfc import jwk, jws, jwt
-from joserfc.errors import JoseError
+from joserfc.errors import ExceededSizeError, JoseError
 
 from gaia_grpc.web.signin.config import is_safe_url
 from gaia_grpc.web.signin.pages import RefusalError
@@ -32,7 +32,13 @@ KEYS_LIFETIME_S: Final = 3_600
 """After this time, a key that its owner has withdrawn no longer counts."""
 UNKNOWN_KEY_PAUSE_S: Final = 60
 FAILURE_PAUSE_S: Final = 2
-_REGISTRY: Final = jws.JWSRegistry(algorithms=["RS256", "ES256"], strict_check_header=False)
+MAX_HEADER_BYTES: Final = 16 << 10
+"""Of an ID token. Some issuers put their chain of certificates there."""
+_ALGORITHMS: Final = [f"{kind}{bits}" for kind in ("RS", "PS", "ES") for bits in (256, 384, 512)]
+_REGISTRY: Final = jws.JWSRegistry(algorithms=_ALGORITHMS, strict_check_header=False)
+_REGISTRY.max_header_length = MAX_HEADER_BYTES
+_URL_SAFE: Final = str.maketrans("+/", "-_", "=")
+"""Schoology has published its keys in plain base64."""
 _MALFORMED: Final = (JoseError, ValueError, TypeError, KeyError, RecursionError)
 _EXPLANATIONS: Final = ("error_description", "errorMessage", "errors", "message")
 _SECRET_FIELDS: Final = ("client_secret", "client_assertion", "code", "code_verifier")
@@ -131,11 +137,19 @@ class Remote:
         if not response.is_success or not isinstance(found, dict):
             sent = _secrets_in(content.get("data") or {}, headers.get("authorization", ""))
             raise RemoteRefusalError(where, response.status_code, found, sent)
-        return Answer(found, response.links.get("next", {}).get("url", ""))
+        return Answer(found, _next_url(response))
 
     async def close(self) -> None:
         if self._http is not None:
             await self._http.aclose()
+
+
+def _next_url(response: httpx.Response) -> str:
+    """A link may have several relations, in any letter case (RFC 8288)."""
+    for link in response.links.values():
+        if any(name.lower() == "rel" and "next" in link[name].lower().split() for name in link):
+            return link["url"]
+    return ""
 
 
 def _trusted() -> ssl.SSLContext:
@@ -198,8 +212,14 @@ class Issuer:
         """Returns the claims, if signature, issuer, audience, times and nonce are right."""
         try:
             header = jws.extract_compact(id_token.encode(), registry=_REGISTRY).headers()
+            if header["alg"] not in _ALGORITHMS:
+                named = f"{str(header['alg'])[:20]!r}, not with one of {', '.join(_ALGORITHMS)}"
+                raise RefusalError("invalid", f"the ID token is signed with {named}")
             key = await self._key(header.get("kid"), keys_url)
             claims = jwt.decode(id_token, key, registry=_REGISTRY).claims
+        except ExceededSizeError as error:
+            detail = f"the ID token is too large: {error.description}"
+            raise RefusalError("invalid", detail) from None
         except _MALFORMED:
             raise RefusalError("invalid", "the ID token has no valid signature") from None
         audiences = (
@@ -252,7 +272,9 @@ class Issuer:
             # A key of a kind that is unknown here must not spoil the others.
             with suppress(*_MALFORMED):
                 if each["kty"] in ("RSA", "EC") and each.get("use", "sig") == "sig":
-                    self._keys.append(jwk.import_key(each))
+                    given = [name for name in ("n", "e", "x", "y") if name in each]
+                    numbers = {name: text_in(each, name).translate(_URL_SAFE) for name in given}
+                    self._keys.append(jwk.import_key(each | numbers))
 
 
 def text_in(found: object, *path: str) -> str:

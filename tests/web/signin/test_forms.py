@@ -1,5 +1,6 @@
 """The forms in which identity providers and LMSs say the same thing, or almost the same."""
 
+import base64
 import errno
 import socket
 import ssl
@@ -9,7 +10,7 @@ from types import SimpleNamespace
 import httpx
 import pytest
 from joserfc import jwt
-from joserfc.jwk import ECKey
+from joserfc.jwk import ECKey, OctKey, RSAKey
 
 from gaia_grpc.web.signin import courses
 from gaia_grpc.web.signin.config import Platform
@@ -85,6 +86,48 @@ async def test_the_key_of_an_id_token(keys, key_id, is_accepted):
     assert await accepts(keys=keys, key_id=key_id) == is_accepted
 
 
+async def outcome(header, key, published):
+    """Returns the subject of an ID token, or why it is refused."""
+
+    async def ask(url):
+        return Answer({"keys": [published]}, "")
+
+    claims = {"iss": "iss", "aud": "gaia", "sub": "s", "nonce": "n", "exp": time.time() + 600}
+    token = jwt.encode(header, claims, key, algorithms=[header["alg"]])
+    try:
+        return (await Issuer(SimpleNamespace(ask=ask), "iss", "gaia").claims(token, "", "n"))["sub"]
+    except RefusalError as error:
+        return error.detail
+
+
+@pytest.fixture(scope="module")
+def rsa_key():
+    return RSAKey.generate_key(2048)
+
+
+async def test_each_algorithm_with_a_public_key_counts_and_another_is_named(rsa_key):
+    keys = {f"{kind}S{bits}": rsa_key for kind in "RP" for bits in (256, 384, 512)}
+    keys |= {"ES384": ECKey.generate_key("P-384"), "ES512": ECKey.generate_key("P-521")}
+    for name, key in keys.items():
+        assert await outcome({"alg": name}, key, key.as_dict(private=False)) == "s", name
+    shared = OctKey.import_key(KEY.as_der(private=False)[-32:])
+    assert "signed with 'HS256'" in await outcome({"alg": "HS256"}, shared, PUBLIC)
+
+
+async def test_a_header_may_hold_certificates_and_one_past_the_limit_is_named():
+    assert await outcome({"alg": "ES256", "x5c": ["A" * 2_000] * 3}, KEY, PUBLIC) == "s"
+    assert "is too large" in await outcome({"alg": "ES256", "x5c": ["A" * 20_000]}, KEY, PUBLIC)
+
+
+async def test_a_key_in_plain_base64_counts(rsa_key):
+    for name, key, numbers in ("RS256", rsa_key, "ne"), ("ES256", KEY, "xy"):
+        published = key.as_dict(private=False)
+        for each in numbers:
+            plain = base64.b64encode(base64.urlsafe_b64decode(published[each] + "=="))
+            published[each] = plain.decode()
+        assert await outcome({"alg": name}, key, published) == "s", name
+
+
 @pytest.mark.parametrize(
     ("roles", "role"),
     [
@@ -129,6 +172,8 @@ def test_the_custom_fields_of_a_launch(custom, groups, own_groups):
         '<https://oak.example/members?page=2>; rel="next"',
         "<https://oak.example/members?page=2>; rel=next",
         '</members?page=2>; rel="next"',
+        '</members?page=2>; rel="next last"',
+        '</members?page=2>; REL="Next"',
         '<https://oak.example/members>; rel="current",<https://oak.example/members?page=2>; '
         'rel="next",<https://oak.example/members?page=9>; rel="last"',
     ],
@@ -151,6 +196,42 @@ async def test_a_list_of_members_is_read_whole_and_an_active_enrollment_counts(l
     members = await courses.read_list(answering(answer), "t", OAK, "https://oak.example/members")
     assert members.student_ids == {"oak:ana", "oak:ben", "oak:cem"}
     assert members.teacher_ids == {"oak:kim"}
+
+
+async def read(*members):
+    remote = answering(lambda _: httpx.Response(200, json={"members": members}))
+    return await courses.read_list(remote, "t", OAK, "https://oak.example/members")
+
+
+async def test_an_id_may_be_a_number_and_a_status_in_any_case():
+    members = await read(
+        {"user_id": 101, "roles": ["Instructor"]},
+        {"user_id": 0, "roles": ["Learner"], "status": "active"},
+        {"user_id": "ana", "roles": ["Learner"], "status": None},
+        {"user_id": "ben", "roles": ["Learner"], "status": "INACTIVE"},
+        {"user_id": True, "roles": ["Learner"]},
+    )
+    assert (members.teacher_ids, members.student_ids) == ({"oak:101"}, {"oak:0", "oak:ana"})
+
+
+@pytest.mark.parametrize(
+    "member",
+    [
+        "ana",
+        {"userId": "ana", "roles": ["Learner"]},
+        {"user_id": "ana", "role": ["Learner"]},
+        {"user_id": "ana", "roles": "Learner"},
+        {"user_id": "ana", "roles": [{"role": "Learner"}]},
+        {"user_id": "ana", "roles": ["Learner"], "status": "Enrolled"},
+    ],
+    ids=str,
+)
+async def test_a_list_is_unreadable_if_none_of_its_members_can_be_read(member):
+    with pytest.raises(RefusalError) as raised:
+        await read(member, member)
+    assert "no member of the list can be read" in raised.value.detail
+    assert (await read(member, {"user_id": "ben", "roles": ["Learner"]})).student_ids == {"oak:ben"}
+    assert not (await read()).student_ids
 
 
 def chained(error, cause, *, is_explicit=True):

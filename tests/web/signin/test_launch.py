@@ -332,6 +332,24 @@ async def test_the_roster_follows_the_course_and_stays_if_a_page_of_it_fails(sch
     assert await members_of(school, "lms:c6") == ("t", "y z")
 
 
+async def test_nobody_is_removed_whose_entry_in_the_list_cannot_be_read(school):
+    web, lms = school.web, school.lms
+    people = add_course(lms, "odd", odd=Person("Odd", "teacher"), left=Person("Left"))
+    add_course(lms, "even", odd=Person("Odd", "teacher"))
+    await launch(web, lms, "odd", "odd")
+    people["odd"].status = people["z"].status = "Enrolled"
+    del people["left"]
+    await launch(web, lms, "odd", "t")
+    await press_open_board(web, await launch(web, lms, "even", "odd"))
+    assert await members_of(school, "lms:odd") == ("odd t", "y z")
+    for each in people.values():
+        each.status = "Enrolled"
+    page = await launch(web, lms, "odd", "t")
+    await press_open_board(web, page)
+    assert b"could not be read" in page.body
+    assert await members_of(school, "lms:odd") == ("odd t", "y z")
+
+
 async def test_a_teacher_becomes_a_student_only_if_her_launch_and_the_list_agree(school):
     people = add_course(school.lms, "c9", aide=Person("Aide", "assistant"))
     for user, expected in (("t", ("t", "aide y z")), ("aide", ("aide t", "y z"))):
