@@ -103,7 +103,7 @@ services:
       - |
         while true; do
           until gaia status >/dev/null; do echo waiting for the cluster; sleep 5; done
-          if gaia backup /var/lib/gaia --keep 14; then sleep 1d; else sleep 5m; fi
+          if gaia backup /var/lib/gaia --keep-days 14; then sleep 1d; else sleep 5m; fi
         done
     environment:
       GAIA_CLUSTER: n1:50051,n2:50051,n3:50051

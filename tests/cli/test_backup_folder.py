@@ -17,8 +17,9 @@ from gaia.command.v1 import snapshot_pb2
 from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import backup, backups, contents
 from gaia_grpc.cli.upkeep.backup_order import LAST_CLUSTER, Stored, new_file, read_folder
-from gaia_grpc.cli.upkeep.rotation import choose_old
+from gaia_grpc.cli.upkeep.rotation import Keep, choose_old
 from gaia_grpc.cli.upkeep.setup_copy import (
+    NotCopiedError,
     PassphraseNeededError,
     find_setup,
     save_setup,
@@ -173,10 +174,8 @@ def test_a_passphrase_encrypts_the_copies_and_what_was_clear_before(
     clear = find_setup(tmp_path, b"not needed")
     assert ((clear.etc / "names.csv").read_text(), clear.passphrase) == ("Ana Berg", b"")
 
-    (root / "gaia/names.csv").unlink()
-    (root / "gaia/names.csv").symlink_to("unreadable")
     key = ("--passphrase-file", str(root / "key"))
-    assert gaia("backup", str(tmp_path), "--keep", "5", *also, *key)[0] == 0
+    assert gaia("backup", str(tmp_path), "--keep", "5", *also[2:], *key)[0] == 0
     starts = [path.read_bytes()[:8] for path in tmp_path.iterdir() if path.name != LAST_CLUSTER]
     assert starts == [b"GAIASEAL"] * 5
     assert verify_backup(tmp_path / name(1), b"key") == verify_backup(released)
@@ -205,8 +204,8 @@ def test_a_clear_copy_stays_until_it_is_sealed_and_does_not_come_back(
             [*save_setup(tmp_path, "north", paths, b"key")]
     assert [path.name for path in tmp_path.iterdir()] == ["setup-north"]
     assert [*save_setup(tmp_path, "north", paths, b"key")] == []
-    [refusal] = save_setup(tmp_path, "north", paths)
-    assert "--passphrase-file" in refusal
+    with pytest.raises(NotCopiedError, match="--passphrase-file"):
+        [*save_setup(tmp_path, "north", paths)]
     assert [path.name for path in tmp_path.iterdir()] == ["setup-north.sealed"]
 
 
@@ -230,9 +229,9 @@ def test_the_newest_backup_is_the_last_in_the_log_whatever_its_date(
     assert backups.find_newest(tmp_path, opened_with) == paths[2]
     files = read_folder(tmp_path, opened_with)
     assert {each.cluster_id for each in files} == {"north"}
-    assert choose_old(files, 2, paths[2]) == paths[:1]
+    assert choose_old(files, Keep(2), paths[2]) == paths[:1]
     # The backup of a peer that was behind replaces no better one.
-    assert choose_old(files, 1, paths[0]) == paths[1:2]
+    assert choose_old(files, Keep(1), paths[0]) == paths[1:2]
 
 
 def test_a_date_in_the_future_is_reported_and_is_not_fresh(tmp_path):
@@ -260,7 +259,7 @@ def test_each_skip_on_probation_holds_the_backups_from_before_it():
     files.append(Stored(Path("mine.backup"), "north", (1, 1)))
 
     def deleted(*held):
-        return [path.name for path in choose_old(files, 2, Path(name(10)), held)]
+        return [path.name for path in choose_old(files, Keep(2), Path(name(10)), held)]
 
     assert deleted() == [name(day) for day in range(1, 9)]
     assert deleted(30) == [name(day) for day in range(3, 9)]
@@ -318,7 +317,9 @@ def test_a_link_in_another_users_folder_is_not_copied_and_neither_is_a_pipe(tmp_
         (folder / "link").symlink_to(tmp_path / "ca.key")
     os.chown(folders[1], 54_321, 54_321)
     os.mkfifo(folders[1] / "pipe")
-    told = [each.partition(" is not copied: ")[2] for each in save_setup(tmp_path, "c", folders)]
+    with pytest.raises(NotCopiedError) as caught:
+        [*save_setup(tmp_path, "c", folders)]
+    told = re.findall(" is not copied: ([^;]*)", caught.value.message)
     assert told == ["it is a link in another user's folder", "it is neither a file nor a folder"]
     copy = tmp_path / "setup-c"
     assert [path for path in copy.rglob("*") if path.is_file()] == [copy / "own/link"]
@@ -387,3 +388,81 @@ def test_two_backups_in_one_second_both_succeed(gaia, tmp_path):
         patch.setattr(backup, "datetime", SimpleNamespace(now=lambda zone: next(frozen, now)))
         assert gaia("backup", str(tmp_path), "--keep", "14")[0] == 0
     assert len(list(tmp_path.glob("*.backup"))) == 2
+
+
+def test_days_keep_each_of_their_backups_and_a_day_without_one_does_not_count():
+    hours = [(1, 4), (2, 4), (2, 9), (3, 4), *((28, hour) for hour in range(20))]
+    paths = [new_file(Path(), datetime(2026, 1, day, hour, tzinfo=UTC)) for day, hour in hours]
+    files = [Stored(path, "north", (1, index)) for index, path in enumerate(paths)]
+    assert choose_old(files, Keep(days=3), paths[-1]) == paths[:1]
+    assert choose_old(files, Keep(days=1), paths[-1]) == paths[:4]
+    assert choose_old(files, Keep(files=22, days=1), paths[-1]) == paths[:2]
+    assert choose_old(files, Keep(days=1), paths[-1], [3]) == [paths[0], paths[3]]
+
+
+def test_many_runs_on_one_day_replace_no_earlier_day(gaia, tmp_path):
+    for day in (1, 2, 3):
+        assert gaia("backup", str(tmp_path / name(day)))[0] == 0
+    today = datetime.now(UTC).replace(hour=0)
+    with pytest.MonkeyPatch.context() as patch:
+        for minute in range(4):
+            now = today.replace(minute=minute)
+            patch.setattr(backup, "datetime", SimpleNamespace(now=lambda zone, now=now: now))
+            assert gaia("backup", str(tmp_path), "--keep-days", "3")[0] == 0
+    left = sorted(path.name for path in tmp_path.iterdir())
+    assert (left[:2], len(left)) == ([name(2), name(3)], 6)
+
+
+@pytest.mark.parametrize(
+    ("wrong", "cause"),
+    [
+        ("tsl", "tsl is not copied: No such file"),
+        ("etc", "etc/pages.key is not copied: No such file"),
+        ("web/tls", "web/tls is not copied: its copy would replace that of"),
+    ],
+)
+def test_an_incomplete_backup_fails_and_rotates_nothing(
+    gaia, tmp_path, setup, monkeypatch, wrong, cause
+):
+    root, also = setup
+    for each in ("etc", "web/tls"):
+        (root / each).mkdir(parents=True)
+    (root / "etc/pages.key").symlink_to("moved.key")
+    reports = []
+    monkeypatch.setattr(backup, "_report", lambda *words: reports.append(words) or ())
+    for day in (1, 2):
+        assert gaia("backup", str(tmp_path / name(day)))[0] == 0
+    run = ("backup", str(tmp_path), "--keep", "1", *also)
+    for _ in range(2):  # as the unit repeats it
+        code, _, noted = gaia(*run, "--also", str(root / wrong))
+        assert (code, cause in noted) == (1, True)
+        *old, new = sorted(tmp_path.glob("*.backup"))
+        assert [path.name for path in old] == [name(1), name(2)]
+    assert len(reports) == 2
+    assert verify_backup(new)
+    assert (find_setup(tmp_path).source / "tls/ca.pem").read_text() == "our CA"
+    found = backups.check_backups(tmp_path, datetime.now(UTC))
+    assert (found.well, f"{new.name} lacks copies" in found.text) == (False, True)
+
+    assert gaia(*run)[0] == 0
+    assert (len(reports), len([*tmp_path.glob("gaia-*")])) == (3, 1)
+    assert backups.check_backups(tmp_path, datetime.now(UTC)).well
+
+
+def test_the_copy_of_a_file_that_cant_be_read_stays(tmp_path, setup):
+    names = setup[0] / "gaia/names.csv"
+    [*save_setup(tmp_path, "north", [names.parent])]
+    names.unlink()
+    names.symlink_to("unreadable")
+    with pytest.raises(NotCopiedError):
+        [*save_setup(tmp_path, "north", [names.parent])]
+    assert (tmp_path / "setup-north/gaia/names.csv").read_text() == "Ana Berg"
+
+
+def test_the_shipped_unit_keeps_days_and_needs_neither_tls_nor_a_web_server(gaia, tmp_path):
+    unit = (Path(__file__).parents[2] / "deploy/systemd/gaia-backup.service").read_text()
+    words = re.search("^ExecStart=(.*)", unit, re.M)[1].replace(" /", f" {tmp_path}/").split()
+    for each in ("var/lib/gaia-backup", "etc/gaia"):
+        (tmp_path / each).mkdir(parents=True)
+    assert words[-2:] == ["--keep-days", "14"]
+    assert gaia(*words[1:])[0] == 0

@@ -15,6 +15,7 @@ import pytest
 from gaia.common.v1 import common_pb2
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
+from gaia_grpc.cli.main import main
 from gaia_grpc.client import connect_blocking
 from gaia_grpc.testing import JetStreamCluster, PeerProcess, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
@@ -226,3 +227,20 @@ def test_a_secure_cell_lets_in_only_who_has_a_credential(nats, tmp_path):
     finally:
         first.kill()
         second.kill()
+
+
+def test_without_nats_a_backup_neither_rotates_nor_counts(nats, tmp_path, monkeypatch, capsys):
+    reports, folder = [], tmp_path / "backups"
+    folder.mkdir()
+    monkeypatch.setattr("gaia_grpc.cli.upkeep.backup._report", lambda *_: reports.append(1) or ())
+    with JetStreamCluster(1, nats=nats, environment=ALONE) as cluster:
+        own = ("--cluster", cluster.addresses[0])
+        assert main(["backup", str(folder), "--keep", "1", *own]) == 0
+        good = list(folder.iterdir())
+        nats.servers["s1"].kill()
+        cluster.wait_until(lambda: not cluster.status("n1").writable, "no writes", PATIENCE_S)
+        monkeypatch.setattr("gaia_grpc.cli.upkeep.download.ELECTION_WAIT_S", 0)
+        assert main(["backup", str(folder), "--keep", "1", *own]) == 1
+        assert "could lack acknowledged" in capsys.readouterr().err
+        assert main(["backup", str(tmp_path / "rescued"), *own]) == 0
+        assert (list(folder.iterdir()), reports) == (good, [1])

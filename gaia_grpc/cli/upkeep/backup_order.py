@@ -17,6 +17,8 @@ from gaia_grpc.common.private_files import write_private
 from gaia_grpc.errors import ConfigError
 
 LAST_CLUSTER = "gaia-last-cluster"
+INCOMPLETE = "gaia-incomplete"
+"""Names the newest backup while the copies of `--also` that belong to it are incomplete."""
 MAX_AHEAD = timedelta(hours=1)
 """The clocks of two machines may differ a little."""
 _NAME = re.compile(r"gaia-\d{8}T\d{6}Z\.backup")
@@ -95,12 +97,17 @@ def note_last_cluster(folder: Path, cluster_id: str, files: Iterable[Stored]) ->
         write_private(path, f"{cluster_id}\n".encode())
 
 
+def read_note(path: Path) -> str:
+    """Returns the line in `LAST_CLUSTER` or `INCOMPLETE`; empty if there is no such file."""
+    try:
+        return read_small(path).decode(errors="replace").strip()
+    except OSError:
+        return ""
+
+
 def _find_last_cluster(folder: Path, files: Sequence[Stored]) -> str | None:
     known = [each for each in files if each.cluster_id]
-    try:
-        noted = read_small(folder / LAST_CLUSTER).decode(errors="replace").strip()
-    except OSError:
-        noted = ""
+    noted = read_note(folder / LAST_CLUSTER)
     if any(each.cluster_id == noted for each in known):
         return noted
     # Older releases wrote no such file, so only the dates are left.

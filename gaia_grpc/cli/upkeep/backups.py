@@ -8,10 +8,12 @@ from pathlib import Path
 
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.backup_order import (
+    INCOMPLETE,
     date_of,
     find_backups,
     is_ahead,
     read_folder,
+    read_note,
     sort_by_log,
 )
 from gaia_grpc.cli.upkeep.contents import DOUBT, describe
@@ -47,12 +49,15 @@ def check_backups(folder: Path | None, now: datetime, passphrase: bytes = b"") -
     """Judges the age of the newest backup. A date in the future tells no age."""
     if folder is None:
         return Finding("backups", False, "not checked: add --backups DIR with their folder")
-    command = f"let a timer run `gaia backup {folder} --keep 14` every day"
+    command = f"let a timer run `gaia backup {folder} --keep-days 14` every day"
     if not folder.exists():
         return Finding("backups", False, f"{folder} does not exist: create it, and {command}")
     found = [each.path for each in find_backups(folder, passphrase)]
     if not found:
         return Finding("backups", False, f"{folder} has none: {command}")
+    if read_note(folder / INCOMPLETE) == found[-1].name:
+        text = f"{found[-1].name} lacks copies of --also: the output of `gaia backup` says which"
+        return Finding("backups", False, text)
     dates = [date for path in found if not is_ahead(path, now) and (date := date_of(path))]
     if not dates:
         text = f"all are dated in the future: correct the clock, and {command}"

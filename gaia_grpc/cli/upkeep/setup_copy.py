@@ -15,7 +15,7 @@ import weakref
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
-from errno import EINVAL, ELOOP
+from errno import EINVAL, ELOOP, ENOENT
 from pathlib import Path, PurePosixPath
 
 from gaia_grpc.cli.upkeep.backups import find_newest
@@ -28,10 +28,17 @@ Files = dict[PurePosixPath, bytes | None]
 MAX_SET_ASIDE = 5
 _SEALED = ".sealed"
 _CA = PurePosixPath("tls/ca.pem")
+_OPTIONAL = ("/var/lib/gaia/tls", "/var/lib/gaia-web")
+"""gaia-backup.service names these on every machine, but only a secure peer has the first, and only
+a web server the second."""
 
 
 class PassphraseNeededError(ConfigError):
     """The backup or the copy of the set-up is encrypted, and no passphrase was given."""
+
+
+class NotCopiedError(GaiaError):
+    """The copy of the set-up is incomplete."""
 
 
 @dataclass(frozen=True)
@@ -114,19 +121,20 @@ def _read_setup(backup: Path, passphrase: bytes) -> tuple[Path, Files]:
 def save_setup(
     backups: Path, cluster_id: str, paths: Iterable[Path], passphrase: bytes = b""
 ) -> Iterator[str]:
-    """Makes the copies equal to the paths, file by file; yields what it could not do.
+    """Makes the copies equal to the paths, file by file; yields warnings.
 
-    The copy of a path that is missing or unreadable stays as it is. With a passphrase, the copies
-    in the clear go into the archive, and are deleted once that was read again.
+    The copy of a path that is missing or unreadable stays as it is, and `NotCopiedError` is raised
+    once the others are saved. With a passphrase, the copies in the clear go into the archive, and
+    are deleted once that was read again.
     """
     folder = backups / f"setup-{cluster_id}"
-    paths = [path for path in paths if path.exists()]
+    paths = [path for path in paths if not _is_unused(path)]
     if paths and not passphrase and _archive(folder).exists():
-        yield (
+        raise NotCopiedError(
             f"nothing is copied, since {_archive(folder)} is encrypted: add --passphrase-file, or "
             "delete that file to keep the copies in the clear"
         )
-    elif paths or (passphrase and folder.is_dir()):
+    if paths or (passphrase and folder.is_dir()):
         old = _read_clear(folder)
         files: Files = {}
         opened = None
@@ -134,12 +142,13 @@ def save_setup(
             with suppress(GaiaError):
                 opened, files = _read_first(archives, passphrase)
         files |= old
-        for path in paths:
-            yield from _update(files, path, PurePosixPath(path.resolve().name))
+        missing = [*_update_all(files, paths)]
         if passphrase:
             yield from _seal(folder, files, passphrase, opened)
         else:
             _write_clear(folder, files, old)
+        if missing:
+            raise NotCopiedError("; ".join(missing))
 
 
 def find_clear_copies(backups: Path) -> list[str]:
@@ -163,6 +172,25 @@ def has_same_ca(backups: Path, cluster_id: str, paths: Iterable[Path]) -> bool:
 
 def _archive(folder: Path) -> Path:
     return folder.with_name(folder.name + _SEALED)
+
+
+def _is_unused(path: Path) -> bool:
+    try:
+        path.lstat()
+    except OSError as error:
+        return error.errno == ENOENT and str(path).endswith(_OPTIONAL)
+    return False
+
+
+def _update_all(files: Files, paths: Iterable[Path]) -> Iterator[str]:
+    """Copies each path under its last name; yields what it could not copy."""
+    taken: dict[str, Path] = {}
+    for path in paths:
+        real = Path(os.path.realpath(path))
+        if taken.setdefault(real.name, real) == real:
+            yield from _update(files, path, PurePosixPath(real.name))
+        else:
+            yield f"{path} is not copied: its copy would replace that of {taken[real.name]}"
 
 
 def _update(

@@ -155,8 +155,8 @@ CASES = [
     case(f"backup new --cluster {CLUSTER} --credentials operator.json",
          "cli.upkeep.backup.find_peers", {"$GAIA_CREDENTIALS": "operator.json"},
          addresses=[CLUSTER]),
-    case("backup . --keep 7 --also a --also b --data-dir da", "cli.upkeep.backup._tidy", keep=7,
-         also=[Path("a"), Path("b")]),
+    case("backup . --keep 7 --keep-days 9 --also a --also b --data-dir da",
+         "cli.upkeep.backup._tidy", keep=(7, 9), also=[Path("a"), Path("b")]),
     case("restore key --data-dir da --node-id no --peer-listen 127.0.0.1:7 --tls tl"
          " --passphrase-file passphrase", "recovery.restore_directory", data_dir=Path("da"),
          node_id="no", peer_address="127.0.0.1:7", tls=Path("tl"), passphrase=PASSPHRASE),
