@@ -19,6 +19,7 @@ from gaia_grpc.classroom.recordings import Recording, RecordingFormat, read_reco
 from gaia_grpc.classroom.replay import ReplayCounts, Replayer, cut
 from gaia_grpc.classroom.staff import describe
 from gaia_grpc.cli.connect import require_cluster
+from gaia_grpc.cli.encoding_option import EncodingOption, offering_encoding
 from gaia_grpc.cli.options import JsonOption, OwnClusterOption, parse_cluster, run_async
 from gaia_grpc.cli.output import counted, moment_text, print_note, print_plain_json, print_table
 from gaia_grpc.cli.secure.credentials import use_none
@@ -50,6 +51,7 @@ def replay(
     limit: Annotated[
         int | None, typer.Option("--limit", min=1, help="Read only this many rows.")
     ] = None,
+    encoding: EncodingOption = "",
     cluster: OwnClusterOption = "",
     json_output: JsonOption = False,
 ) -> int:
@@ -66,7 +68,8 @@ def replay(
     if log_format not in FORMATS:
         raise ConfigError(f"--format must be one of {', '.join(FORMATS)}")
     try:
-        recording = read_recording(file, RecordingFormat(log_format), limit)
+        with offering_encoding():
+            recording = read_recording(file, RecordingFormat(log_format), limit, encoding)
     except OSError as error:
         raise ConfigError(f"{file}: {error.strerror or 'cannot be read'}") from error
     if not recording.metrics:

@@ -31,19 +31,21 @@ def read_apart(reader: Callable[[], Result]) -> Result:
         raise GaiaError(f"the reader of files has a bug ({kind})")
     result, refused = pickle.loads(done.stdout)
     if refused:
-        raise refusal(*refused)
+        message, metadata = refused
+        raise InvalidArgumentError(message, metadata=metadata)
     return cast(Result, result)
 
 
-def _outcome() -> tuple[object, tuple[str, str] | None]:
+def _outcome() -> tuple[object, tuple[str, dict[str, str]] | None]:
     reader = pickle.load(sys.stdin.buffer)  # its imports do not count
     try:
         with set_caps(MEMORY_BYTES, CPU_S):
             return reader(), None
     except InvalidArgumentError as error:
-        return None, (error.metadata["code"], error.message)
+        return None, (error.message, dict(error.metadata))
     except MemoryError:
-        return None, _TOO_COSTLY
+        code, message = _TOO_COSTLY
+        return None, (message, {"code": code})
 
 
 if __name__ == "__main__":

@@ -50,12 +50,12 @@ class Exercise:
     answers: list[Marked] = field(default_factory=list)
 
 
-def read_exercises(path: Path) -> tuple[list[Exercise], list[str]]:
+def read_exercises(path: Path, encoding: str = "") -> tuple[list[Exercise], list[str]]:
     """Returns the questions that have answers, and notes for the user, such as on skipped rows.
 
     Raises `InvalidArgumentError` if the files can't be used, and OSError.
     """
-    question_file, answer_file = find_files(path)
+    question_file, answer_file = find_files(path, encoding)
     if question_file is answer_file:
         key = "question"
         questions = Table(question_file, (key, "answer", "label"), QUESTION_COLUMNS)
@@ -77,9 +77,9 @@ def read_exercises(path: Path) -> tuple[list[Exercise], list[str]]:
     return found, notes
 
 
-def find_files(path: Path) -> tuple[Source, Source]:
+def find_files(path: Path, encoding: str = "") -> tuple[Source, Source]:
     """Returns the files of the questions and of the answers, which may be the same."""
-    sources = find_sources(path)
+    sources = find_sources(path, encoding=encoding)
     if len(sources) > 1:
         sources = [each for each in sources if TABLE_ENDINGS & set(_name(each).split(".")[1:])]
     if len(sources) == 1:

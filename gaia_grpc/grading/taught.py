@@ -47,9 +47,9 @@ async def fetch_taught(
     return _checked(exercises, automatic, notes)
 
 
-def read_taught(path: Path) -> tuple[list[Exercise], list[str]] | None:
+def read_taught(path: Path, encoding: str = "") -> tuple[list[Exercise], list[str]] | None:
     """Does the same for the output of `gaia answers list --csv`; None for other files."""
-    source = find_files(path)[1]
+    source = find_files(path, encoding)[1]
     try:
         table = Table(source, LISTED, (*OF_QUESTION, "label"))
     except InvalidArgumentError:

@@ -267,7 +267,8 @@ def test_saved_as_a_table_and_imported_a_set_is_the_same(texts, comma):
 def test_a_file_that_cannot_be_read_has_a_code(name, data, code):
     with pytest.raises(InvalidArgumentError, match=name) as error:
         read_set(name, data)
-    assert error.value.metadata == {"code": code}
+    line = {"line": "1"} if code == "unknown_encoding" else {}
+    assert error.value.metadata == {"code": code, **line}
 
 
 def test_a_long_file_is_read_until_the_set_or_its_list_of_lines_is_full():

@@ -73,12 +73,14 @@ class Recording:
     """Notes to show first: how the file was read, and which rows were skipped."""
 
 
-def read_recording(path: Path, log_format: RecordingFormat, limit: int | None = None) -> Recording:
+def read_recording(
+    path: Path, log_format: RecordingFormat, limit: int | None = None, encoding: str = ""
+) -> Recording:
     """Reads at most `limit` rows.
 
     Raises `InvalidArgumentError` if the file has another format or is ambiguous, and OSError.
     """
-    log = _LOGS[log_format](one_source(path))
+    log = _LOGS[log_format](one_source(path, encoding=encoding))
     # Metrics of the same time stay in the order of the log.
     metrics: Sorted[RecordedMetric] = Sorted(key=lambda metric: metric.at_ms)
     students: set[str] = set()

@@ -9,6 +9,7 @@ from typing import Any
 
 from google.protobuf.message import Message
 
+from gaia_grpc.cli.encoding_option import offering_encoding
 from gaia_grpc.common.bounded import parse_json
 from gaia_grpc.common.json_requests import NotBase64Error, parse_request
 from gaia_grpc.errors import ConfigError
@@ -19,14 +20,15 @@ MAX_REQUEST_VALUES = 10_000_000
 """Both are more than the JSON of the largest message that a peer takes by default."""
 
 
-def read_json(data: str) -> Any:
+@offering_encoding()
+def read_json(data: str, encoding: str = "") -> Any:
     """Returns the value of the JSON argument, also from @FILE or stdin (`-`)."""
     if data == "-":
         given = sys.stdin.buffer.read(MAX_REQUEST_BYTES + 1)
-        data = decode_text(given, "the standard input", MAX_REQUEST_BYTES)
+        data = decode_text(given, "the standard input", MAX_REQUEST_BYTES, encoding)
     elif data.startswith("@"):
         try:
-            data = read_text(Path(data[1:]), MAX_REQUEST_BYTES)
+            data = read_text(Path(data[1:]), MAX_REQUEST_BYTES, encoding)
         except OSError as error:
             raise ConfigError(f"{data[1:]}: {error.strerror or 'cannot be read'}") from error
     if sum(map(data.count, ",[{")) > MAX_REQUEST_VALUES:

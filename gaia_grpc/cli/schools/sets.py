@@ -28,6 +28,7 @@ from google.protobuf.json_format import MessageToDict
 
 from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S, ask, ask_all
 from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.encoding_option import EncodingOption, offering_encoding
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -102,6 +103,7 @@ def import_set(
     key: KeyOption = "",
     header: HeaderOption = None,
     pick: PickOption = "",
+    encoding: EncodingOption = "",
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Show the questions; needs no cluster.")
     ] = False,
@@ -110,7 +112,8 @@ def import_set(
 ) -> None:
     """Create a draft set from a file, and report each line that is skipped."""
     roles = [each.strip() for each in columns.split(",")] if columns else []
-    found = _read(file, Reading(roles, key, header), as_bank=bool(pick))
+    with offering_encoding():
+        found = _read(file, Reading(roles, key, header), encoding, as_bank=bool(pick))
     numbers = _picked_numbers(pick, len(found.questions)) if pick and found.questions else []
     if numbers:
         found = found.picked([each - 1 for each in numbers])
@@ -175,11 +178,12 @@ def _print_flags(found: ImportedSet) -> None:
         print_note(f"note: {now}pick --key {' or --key '.join(found.table.keys)}")
 
 
-def _read(file: Path, reading: Reading, *, as_bank: bool) -> ImportedSet:
+def _read(file: Path, reading: Reading, encoding: str, *, as_bank: bool) -> ImportedSet:
     try:
-        source = one_source(file, MAX_FILE_BYTES)
+        source = one_source(file, MAX_FILE_BYTES, encoding=encoding)
         data = source.read(MAX_FILE_BYTES)
-        return read_apart(partial(read_set, source.name, data, reading=reading, as_bank=as_bank))
+        reader = partial(read_set, reading=reading, as_bank=as_bank, encoding=encoding)
+        return read_apart(partial(reader, source.name, data))
     except OSError as error:
         raise ConfigError(f"can't read {file}: {error.strerror}") from error
 

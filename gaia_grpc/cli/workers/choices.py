@@ -9,7 +9,8 @@ from urllib.parse import parse_qsl, urlsplit
 
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.client import Usage
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, InvalidArgumentError
+from gaia_grpc.files.text import read_text
 from gaia_grpc.grading.model import ModelGrader, Price
 from gaia_grpc.grading.providers import MAX_OUTPUT_TOKENS, PROVIDERS, TIMEOUT_S, Endpoint
 
@@ -135,8 +136,10 @@ def _key(variable: str, file: Path | None) -> str:
     if file is None:
         key = os.environ.get(variable, "").strip()
     else:
-        with file.open("rb") as data:
-            key = data.read(MAX_KEY_BYTES).decode("utf-8-sig", "replace").strip()
+        try:
+            key = read_text(file, MAX_KEY_BYTES).strip()
+        except InvalidArgumentError as error:
+            raise ConfigError(error.message) from None
     # An HTTP client would quote such a key in its error.
     if (file and not key) or not all("!" <= each <= "~" for each in key):
         raise ConfigError(f"{file or variable} must hold the key and nothing else")

@@ -8,6 +8,7 @@ from typing import Annotated
 import typer
 
 from gaia_grpc.cli.durations import parse_duration
+from gaia_grpc.cli.encoding_option import EncodingOption
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.errors import ConfigError
 
@@ -17,7 +18,7 @@ FOR_MODELS = (
     "answers",
 )  # fmt: skip
 FOR_SESSIONS = ("name", "specialty", "limit", "estimate", "grace", "trust")
-FOR_EVALUATE = ("answers", "json_output", "classrooms")
+FOR_EVALUATE = ("answers", "json_output", "classrooms", "encoding")
 
 Target = Annotated[
     str | None,
@@ -130,6 +131,7 @@ def worker(
     grace: Grace = None,
     answers: Answers = None,
     classrooms: Classrooms = None,
+    encoding: EncodingOption = "",
     json_output: JsonOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
@@ -153,7 +155,7 @@ def worker(
     if target == EVALUATE:
         from gaia_grpc.cli.workers.evaluate import evaluate, read_marks
 
-        exercises = read_marks(folder, cluster, classrooms or ())
+        exercises = read_marks(folder, cluster, classrooms or (), encoding)
         evaluate(exercises, chosen, answers, concurrency, json_output=json_output)
         return
     from gaia_grpc.cli.workers.running import Session, run_grader, run_module
@@ -184,6 +186,6 @@ def _refuse_misfits(context: typer.Context, target: str | None, folder: Path | N
     )
     for holds, names, why in rules:
         for option in context.command.params:
-            given = context.params.get(option.name or "") not in (None, False, (), [])
+            given = context.params.get(option.name or "") not in (None, False, "", (), [])
             if holds and option.name in names and given:
                 raise ConfigError(f"{option.opts[0]} {why}")

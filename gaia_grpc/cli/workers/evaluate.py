@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.encoding_option import offering_encoding
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import print_note, print_plain_json, print_table, printable
 from gaia_grpc.cli.workers.running import GRADER_CONCURRENCY
@@ -34,7 +35,9 @@ OF_TRIAL = (
 )
 
 
-def read_marks(path: Path | None, cluster: str, classrooms: Sequence[str]) -> list[Exercise]:
+def read_marks(
+    path: Path | None, cluster: str, classrooms: Sequence[str], encoding: str
+) -> list[Exercise]:
     """Reads the marked answers of a file, or else of classrooms; prints what is left out."""
 
     async def fetch() -> tuple[list[Exercise], list[str]]:
@@ -44,7 +47,8 @@ def read_marks(path: Path | None, cluster: str, classrooms: Sequence[str]) -> li
     if path is None:
         exercises, notes = run_async(fetch())
     else:
-        exercises, notes = read_taught(path) or read_exercises(path)
+        with offering_encoding():
+            exercises, notes = read_taught(path, encoding) or read_exercises(path, encoding)
     for note in notes:
         print_note(printable(note))
     return exercises

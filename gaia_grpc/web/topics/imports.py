@@ -83,4 +83,5 @@ async def _read(request: Request, reader: Callable[[str, bytes], Result]) -> Res
     try:
         return await asyncio.shield(work)
     except InvalidArgumentError as error:
-        raise InvalidArgumentError(error.message, reason=error.metadata["code"].upper()) from error
+        reason = error.metadata["code"].upper()
+        raise InvalidArgumentError(error.message, reason=reason, metadata=error.metadata) from error

@@ -88,11 +88,11 @@ CASES = [
         for name in ("traces", "bootstrap", "join", "insecure", "secure", "hold_timers")}),
     case("init --join-token jo --take-over ta --restore re --tls-cert tc --tls-key tk"
          " --signin-secret se --passphrase-file pa --roster ro --teacher a --teacher b --app c"
-         " --app d", "cli.init.steps.set_up",
+         " --app d --encoding en", "cli.init.steps.set_up",
          within("choices", join_token="jo", take_over=Path("ta"), restore=Path("re"),
                 tls_cert=Path("tc"), tls_key=Path("tk"), signin_secret=Path("se"),
                 passphrase_file=Path("pa"), roster=Path("ro"), teachers=["a", "b"],
-                apps=["c", "d"], given={})),
+                apps=["c", "d"], encoding="en", given={})),
     case("init --host ho --url ur --behind-proxy --backups /ba --no-encrypt --signin-issuer si"
          " --signin-client sc --signin-domain sd --signin-claim sl --lms lm --ids id"
          " --transport TR", "cli.init.steps.set_up",
@@ -112,8 +112,8 @@ CASES = [
     case("demo --web --seed 11", "cli.demo_web.hold_class", seed=11),
     case(f"demo --cluster {CLUSTER} --credentials operator.json", "cli.demo.require_cluster",
          {"$GAIA_CREDENTIALS": "operator.json"}, cluster=CLUSTER),
-    case("replay log.csv --format datashop --limit 7", "cli.replay.read_recording",
-         path=Path("log.csv"), limit=7, log_format="datashop"),
+    case("replay log.csv --format datashop --limit 7 --encoding en", "cli.replay.read_recording",
+         encoding="en", path=Path("log.csv"), limit=7, log_format="datashop"),
     case("replay log.csv --format csv --speed 90 --json", "cli.replay._replay", speed=90,
          quiet=True),
     case(f"replay log.csv --format csv --cluster {CLUSTER} --credentials operator.json",
@@ -137,6 +137,7 @@ CASES = [
                 reasoning="high") | within("model.price", input=2, output=3), trust=True),
     case(f"worker evaluate --cluster {CLUSTER} --classroom a --classroom b",
          "cli.workers.evaluate.read_marks", cluster=CLUSTER, classrooms=["a", "b"]),
+    case("worker evaluate marks --encoding en", "cli.workers.evaluate.read_marks", encoding="en"),
     case(f"worker evaluate marks {MODEL} --answers 9 --concurrency 7 --json",
          "cli.workers.evaluate.evaluate", answers=9, concurrency=7, json_output=True),
     case(f"tasks check mo --cluster {CLUSTER} --type ty --limit 7 --credentials operator.json"
@@ -177,9 +178,9 @@ CASES = [
                 nats_config=Path("na")) | {"$GAIA_CREDENTIALS": "operator.json"},
          addresses=[CLUSTER], pages="https://pages.example", timeout_s=7),
     case(f"call Se/Me da --cluster {CLUSTER} --timeout 7 --count 3 --field fi --school sc"
-         " --credentials operator.json", "cli.call.command._ask_peer",
+         " --credentials operator.json --encoding en", "cli.call.command._ask_peer",
          {"$GAIA_CREDENTIALS": "operator.json", "$school": "sc"}, cluster=CLUSTER, timeout_s=7,
-         count=3, field="fi"),
+         count=3, field="fi", encoding="en"),
     case("conformance --worker 'sh wo' --subscriber 'sh su' --sender 'sh se' --only a --only b"
          " --balanced --transport grpcio", "testing._conformance._run.run_test",
          within("programs.0", role="worker", command="sh wo")
@@ -193,6 +194,8 @@ CASES = [
     case(f"{ROSTER} --ids id --teacher-role a --teacher-role b --date 1970-01-02 --delta",
          "cli.schools.roster_import.read_export", now_ms=86_400_000, id_column="id",
          teacher_roles=["a", "b"], delta=True),
+    case(f"{ROSTER} --encoding en", "cli.schools.roster_import.read_export", encoding="en"),
+    case("sets import cl fi --encoding en", "cli.schools.sets._read", encoding="en"),
     case(f"{ROSTER} --max-removed 7% --no-prefix-ids --school sc --credentials operator.json",
          "cli.schools.roster_import._import",
          within("policy", max_removed_percent=7, prefix_ids=False)
