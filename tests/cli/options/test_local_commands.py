@@ -152,24 +152,24 @@ CASES = [
     case("web --doors do --secret-file se/cret --credentials operator.json", "cli.web._doors",
          file=Path("do"), secret_file=Path("se/cret"), secure=True),
     case("backup key --force --data-dir da --passphrase-file passphrase",
-         "recovery.back_up_directory", data_dir=Path("da"), passphrase=PASSPHRASE),
+         "offline.recovery.back_up_directory", data_dir=Path("da"), passphrase=PASSPHRASE),
     case(f"backup new --cluster {CLUSTER} --credentials operator.json",
          "cli.upkeep.backup.find_peers", {"$GAIA_CREDENTIALS": "operator.json"},
          addresses=[CLUSTER]),
     case("backup . --keep 7 --keep-days 9 --also a --also b --data-dir da",
          "cli.upkeep.backup._tidy", keep=(7, 9), also=[Path("a"), Path("b")]),
     case("restore key --data-dir da --node-id no --peer-listen 127.0.0.1:7 --tls tl"
-         " --passphrase-file passphrase", "recovery.restore_directory", data_dir=Path("da"),
+         " --passphrase-file passphrase", "offline.recovery.restore_directory", data_dir=Path("da"),
          node_id="no", peer_address="127.0.0.1:7", tls=Path("tl"), passphrase=PASSPHRASE),
     case("restore key --engine en --engine-credentials ec --cell ce --force --tls tl --json",
          "cli.upkeep.backup._restore_cell",
          within("target", engine="en", credentials="ec", cell="ce", force=True), tls=Path("tl"),
          json_output=True),
-    case("restore key --check --passphrase-file passphrase", "recovery.verify_backup",
+    case("restore key --check --passphrase-file passphrase", "offline.recovery.verify_backup",
          passphrase=PASSPHRASE),
     case("restore key --drill --json", "cli.upkeep.backup._try", json_output=True),
     case("restore key --copies-to co", "cli.upkeep.backup._unpack", target=Path("co")),
-    case("repair 2/167 --data-dir da --yes", "repair.repair_directory", path=Path("da"),
+    case("repair 2/167 --data-dir da --yes", "offline.repair.repair_directory", path=Path("da"),
          write=True),
     case(f"doctor --cluster {CLUSTER} --data-dir da --backups ba --passphrase-file passphrase"
          " --nats-config na --pages https://pages.example --timeout 7 --credentials operator.json",
@@ -231,7 +231,7 @@ SKIPPED = (
     "cli.schools.roster_import.read_export",
     "cli.upkeep.backup._print_result",
     "cli.workers.evaluate.read_marks",
-    "recovery.back_up_directory",
+    "offline.recovery.back_up_directory",
 )
 """Work that comes before some targets."""
 FORBIDDEN = ("cli.demo._run_class", "cli.replay._replay", "cli.workers.running.run_grader")
