@@ -67,7 +67,7 @@ services:
     image: gaia
     pull_policy: never
     hostname: localhost # the links in its log name this host
-    command: [web, --listen, "0.0.0.0:8080", --secret-file, /var/lib/gaia/tokens.json]
+    command: [web, --listen, "0.0.0.0:8080", --insecure, --secret-file, /var/lib/gaia/tokens.json]
     environment:
       GAIA_CLUSTER: n1:50051,n2:50051,n3:50051
     restart: unless-stopped

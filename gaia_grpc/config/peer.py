@@ -52,7 +52,7 @@ class PeerConfig:
     bootstrap: bool = False
     join: bool = False
     insecure: bool = False
-    """Whether a new cluster without TLS may have addresses that others can reach."""
+    """Whether an open peer, or the open NATS of a secure one, may be beyond loopback."""
     secure: bool = False
     """Whether a new cluster gets a CA. Later starts see it in the data directory."""
     join_token: str = field(default="", repr=False)

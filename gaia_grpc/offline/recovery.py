@@ -23,7 +23,7 @@ from pathlib import Path
 import structlog
 from gaia.command.v1 import command_pb2
 
-from gaia_grpc.config.loading import load_stream_config
+from gaia_grpc.config.loading import given_options, load_stream_config
 from gaia_grpc.errors import ConfigError, GaiaError, StartupError, StorageDamagedError
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.clock import SystemClock
@@ -287,8 +287,9 @@ async def restore_stream(
     `UnavailableError`, and the errors of `verify_backup`.
     """
     config = load_stream_config()
-    stream = make_stream(target.engine, target.cell, target.credentials, config)
     found, machine = _verify(path, passphrase)
+    secure = found.secure and not given_options({}).get("insecure")
+    stream = make_stream(target.engine, target.cell, target.credentials, config, secure=secure)
     if found.secure and data_dir is None:
         raise ConfigError(f"{path} is of a secure cluster: add --data-dir DIR for its certificates")
     data = _first_command(found, machine, uuid.uuid4().hex)

@@ -61,13 +61,12 @@ async def _open_tls(
     config: PeerConfig, clock: Clock, directory: DataDirectory
 ) -> PeerCredentials | None:
     """Returns the credentials of a secure peer; None if this one is open and may be so."""
-    holds_cluster = not directory.is_empty
     tls = open_tls(
         config,
         directory.identity().peer_uuid,
         lambda: datetime.fromtimestamp(clock.wall_ms() / 1000, UTC),
-        holds_cluster=holds_cluster,
+        holds_cluster=not directory.is_empty,
     )
     if tls is None:
-        await check_exposure(config, holds_cluster=holds_cluster)
+        await check_exposure(config)
     return tls

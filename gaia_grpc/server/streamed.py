@@ -36,10 +36,11 @@ async def host_streamed(
     on_state_loaded: Callable[[], None],
 ) -> Hosted:
     """Creates the log; `stack` stops it."""
-    stream = _stream_of(config)
+    folder = Path(config.data_dir) / "tls"
+    is_secure = config.secure or (bool(config.data_dir) and folder.is_dir())
+    stream = _stream_of(config, secure=is_secure and not config.insecure)
     streamed = StreamLog(config, stream, clock=clock, on_state_loaded=on_state_loaded)
     stack.push_async_callback(streamed.stop)
-    folder = Path(config.data_dir) / "tls"
     is_new = config.secure and not folder.is_dir()
     if is_new and (not config.bootstrap or await insist(config.stream, stream.exists)):
         raise ConfigError(
@@ -48,7 +49,7 @@ async def host_streamed(
         )
     tls = _open_tls(config, clock or SystemClock()) if config.data_dir else None
     if tls is None:
-        await check_exposure(config, holds_cluster=False)
+        await check_exposure(config)
     else:
         tls.folder.watch(lambda: None)
         stack.callback(tls.folder.close)
@@ -61,7 +62,8 @@ async def appoint_operator(config: PeerConfig, name: str, token_sha256: bytes) -
     The credential for the stream vouches for it: whoever has that may append anything.
     """
     visitor = replace(config, node_id="recovery", data_dir="", bootstrap=False)
-    streamed = StreamLog(visitor, _stream_of(config))
+    # It sends only a hash, to the servers that the running peers have accepted.
+    streamed = StreamLog(visitor, _stream_of(config, secure=False))
     try:
         await streamed.start()
         await appoint(streamed, name, token_sha256)
@@ -71,8 +73,9 @@ async def appoint_operator(config: PeerConfig, name: str, token_sha256: bytes) -
         await streamed.stop()
 
 
-def _stream_of(config: PeerConfig) -> LogStream:
-    return make_stream(config.engine, config.cell, config.engine_credentials, config.stream)
+def _stream_of(config: PeerConfig, *, secure: bool) -> LogStream:
+    credentials = config.engine_credentials
+    return make_stream(config.engine, config.cell, credentials, config.stream, secure=secure)
 
 
 def _open_tls(config: PeerConfig, clock: Clock) -> PeerCredentials | None:

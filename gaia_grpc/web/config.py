@@ -38,7 +38,7 @@ class WebConfig:
     certificate: tuple[Path, Path] | None = None
     """Files with the certificate and its key; without them the pages speak no TLS."""
     insecure: bool = False
-    """Whether a proxy in front of the pages adds TLS."""
+    """Whether the pages may listen beyond loopback without TLS, as behind a proxy."""
     cells: Sequence[str] = ()
     """Names of other cells that the pages show too."""
     pass_key: str = field(default_factory=secrets.token_urlsafe, repr=False)
@@ -93,18 +93,18 @@ def parse_base(option: str, text: str) -> str:
     return base
 
 
-async def check_exposure(config: WebConfig, *, secure: bool) -> None:
-    """Raises `ConfigError` if people would send tokens of a secure cluster in plain text.
+async def check_exposure(config: WebConfig) -> None:
+    """Raises `ConfigError` if people would send tokens in plain text, and no option says so.
 
-    The pages of an open cluster go on, with a warning: anybody who reaches its peers may do
-    everything anyway. So do those of a room, whose option says so. An unknown name is an `OSError`.
+    An unknown name is an `OSError`.
     """
     if config.certificate or config.insecure or await is_loopback(config.listen):
         return
-    if secure and not config.room:
+    if not config.room:
         raise ConfigError(
             f"others would send their tokens to {config.listen} in plain text: add --tls-cert FILE "
-            "--tls-key FILE, or --insecure if a proxy in front adds TLS"
+            "--tls-key FILE, or --insecure if a proxy in front adds TLS or the network is yours "
+            "alone"
         )
     log.warning(
         "no_tls",

@@ -48,7 +48,7 @@ async def serve(config: WebConfig, tokens: Tokens | None, announce: Callable[[st
     stop = asyncio.Event()
     loop = asyncio.get_running_loop()
     try:
-        await check_exposure(config, secure=tokens is None)
+        await check_exposure(config)
     except OSError as error:
         raise _not_listening(config.listen, error) from error
     with renewed_context(config.certificate) as tls, _listen(config.listen) as listener:

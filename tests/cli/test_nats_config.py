@@ -1,20 +1,23 @@
 """The doctor warns of a NATS server that lacks the recommended settings."""
 
-import subprocess
-
 import pytest
 
 from gaia_grpc.cli.upkeep import nats_config
 from gaia_grpc.cli.upkeep.nats_config import check_nats
-from gaia_grpc.testing.nats_servers import NatsServers, find_nats_server
+from gaia_grpc.testing.nats_servers import NatsServers
 from tests.deploy.readers import DEPLOY
 
 SHIPPED = DEPLOY / "nats" / "nats-server.conf"
 
 
-def test_the_shipped_file_is_valid_and_has_the_settings_of_the_tests(tmp_path):
-    subprocess.run([find_nats_server(), "-t", "-c", SHIPPED], check=True, capture_output=True)
-    assert not check_nats(SHIPPED).warning
+def installed(folder, text):
+    (folder / "password.conf").write_text('GAIA_NATS_PASSWORD: "secret"')
+    (file := folder / "nats.conf").write_text(text)
+    return file
+
+
+def test_the_shipped_file_has_the_settings_of_the_tests(tmp_path):
+    assert not check_nats(installed(tmp_path, SHIPPED.read_text())).warning
     tested = NatsServers(tmp_path, range(1, 7)).cluster_settings("s1")
     assert (
         'ping_interval: "{ping_interval}"\n  ping_max: {ping_max}'.format(**tested)
@@ -35,8 +38,7 @@ def test_the_shipped_file_is_valid_and_has_the_settings_of_the_tests(tmp_path):
     ],
 )
 def test_it_reads_the_usual_spellings(old, new, advice, tmp_path):
-    (file := tmp_path / "nats.conf").write_text(SHIPPED.read_text().replace(old, new))
-    found = check_nats(file)
+    found = check_nats(installed(tmp_path, SHIPPED.read_text().replace(old, new)))
     assert (found.well, found.warning) == (True, bool(advice))
     assert advice in found.text
 

@@ -343,7 +343,7 @@ async def test_peers_with_different_lists_do_not_found(tmp_path: Path) -> None:
         assert "founding refused" in error.message
 
 
-async def test_an_open_cluster_beyond_loopback_is_not_created_but_goes_on(
+async def test_each_start_of_an_open_peer_beyond_loopback_needs_the_option(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     async def others_reach_it(address: str) -> bool:
@@ -353,8 +353,13 @@ async def test_an_open_cluster_beyond_loopback_is_not_created_but_goes_on(
     async with running(first):
         pass
     monkeypatch.setattr(exposure, "is_loopback", others_reach_it)
-    assert isinstance(await refused(second), ConfigError)
-    async with running(first, replace(second, insecure=True)):
+    joining = replace(second, bootstrap=False, join=True)
+    on_nats = replace(second, engine="nats://127.0.0.1:1", cell="north", bootstrap=False)
+    for config in (first, replace(first, bootstrap=False), second, joining, on_nats):
+        error = await refused(config)
+        assert isinstance(error, ConfigError)
+        assert "--insecure" in error.message
+    async with running(replace(first, insecure=True), replace(second, insecure=True)):
         pass
 
 

@@ -73,18 +73,18 @@ def test_each_person_of_a_secure_cluster_has_an_own_link() -> None:
     assert "gaia access add NAME --role teacher --link --pages http://127.0.0.1:80`" in note
 
 
-async def test_nobody_sends_a_token_of_a_secure_cluster_in_plain_text_unnoticed() -> None:
+async def test_nobody_sends_a_token_in_plain_text_unnoticed() -> None:
     files = (Path("cert.pem"), Path("key.pem"))
     with pytest.raises(ConfigError, match=r"to 192\.0\.2\.1:8080 in plain text") as refusal:
-        await check_exposure(WebConfig((), ELSEWHERE), secure=True)
+        await check_exposure(WebConfig((), ELSEWHERE))
     assert "--tls-cert" in refusal.value.message
     assert "--insecure" in refusal.value.message
     with structlog.testing.capture_logs() as logs:
-        await check_exposure(WebConfig((), ELSEWHERE, insecure=True), secure=True)
-        await check_exposure(WebConfig((), ELSEWHERE, certificate=files), secure=True)
-        await check_exposure(WebConfig((), "127.0.0.1:8080"), secure=True)
+        await check_exposure(WebConfig((), ELSEWHERE, insecure=True))
+        await check_exposure(WebConfig((), ELSEWHERE, certificate=files))
+        await check_exposure(WebConfig((), "127.0.0.1:8080"))
         assert not logs
-        await check_exposure(WebConfig((), ELSEWHERE), secure=False)
+        await check_exposure(WebConfig((), ELSEWHERE, room=f"http://{ELSEWHERE}"))
     assert [(entry["log_level"], entry["address"]) for entry in logs] == [("warning", ELSEWHERE)]
 
 

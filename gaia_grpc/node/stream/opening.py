@@ -8,8 +8,13 @@ from gaia_grpc.errors import StartupError
 from gaia_grpc.node.stream.api import LogStream
 
 
-def make_stream(engine: str, cell: str, credentials: str, config: StreamConfig) -> LogStream:
-    """Connects to nothing yet. Raises `ConfigError`, `StartupError`."""
+def make_stream(
+    engine: str, cell: str, credentials: str, config: StreamConfig, *, secure: bool = False
+) -> LogStream:
+    """Connects to nothing yet. Raises `ConfigError`, `StartupError`.
+
+    With `secure`, each server beyond loopback must require TLS and a credential.
+    """
     servers = parse_engine(engine, cell)
     try:
         from gaia_grpc.node.stream.jetstream.log_stream import JetStreamLog
@@ -17,4 +22,4 @@ def make_stream(engine: str, cell: str, credentials: str, config: StreamConfig) 
         raise StartupError(
             "--engine needs the extra `nats`: run pip install '.[nats]' in GAIA's folder"
         ) from error
-    return JetStreamLog(servers, cell, credentials, config)
+    return JetStreamLog(servers, cell, credentials, config, secure=secure)

@@ -228,13 +228,22 @@ async def test_an_old_server_gets_a_warning_and_goes_on(account, monkeypatch):
     assert (await stream.ends()).last == 41
 
 
-@pytest.mark.parametrize("why", ["old server", "old leader", "limit"])
+async def test_a_server_before_2_10_is_refused_at_the_start_only(account, monkeypatch):
+    account.start()
+    running = await account.open()
+    pretend_version(monkeypatch, "2.9.25")
+    with pytest.raises(StartupError, match=r"is NATS 2\.9, which can lose .* to 2\.15"):
+        await account.open()
+    running._connection.try_next_server()
+    await until(lambda: running._connection.version == (2, 9))
+    assert await running.found(b"goes on")
+
+
+@pytest.mark.parametrize("why", ["old leader", "limit"])
 async def test_a_refused_restore_leaves_the_cell_as_it_was(account, monkeypatch, why):
     add_stream = JetStreamContext.add_stream
     account.start(jetstream="max_streams: 3" if why == "limit" else "max_file: 1GB")
-    if why == "old server":
-        pretend_version(monkeypatch, "2.9.10")
-    elif why == "old leader":  # it ignores what it does not know
+    if why == "old leader":  # it ignores what it does not know
         monkeypatch.setattr(
             JetStreamContext,
             "add_stream",

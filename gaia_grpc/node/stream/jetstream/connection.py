@@ -23,6 +23,7 @@ from nats.errors import Error as NatsError
 from nats.js import JetStreamContext
 from nats.js.errors import APIError
 
+from gaia_grpc.common.addresses import is_loopback
 from gaia_grpc.common.cycles import free_transport
 from gaia_grpc.errors import ConfigError, StartupError, StorageFullError, UnavailableError
 from gaia_grpc.node.stream.api import RefusedError
@@ -36,7 +37,11 @@ _REFUSALS = frozenset({10003, 10027, 10039, 10052, 10054, 10113, 10120, 10122})
 """JetStream's error codes that healthy servers repeat until an operator changes something."""
 _NO_PLACEMENT = 10005
 """JetStream's error code for too few servers that can take a stream; the text has the reasons."""
+OLDEST_VERSION = (2, 10)
+"""An older server has no `sync_interval`, so a power cut loses what it has acknowledged."""
 WANTED_VERSION = (2, 15)
+_PROTECTIONS = {"tls_required": "TLS", "auth_required": "a credential"}
+"""Fields of a server's greeting, and what they require of each client."""
 _LOOK_S = 0.1
 _MAX_PAUSE_S = 1.0
 _STEADY_S = 2.0
@@ -57,8 +62,10 @@ class _Client(Client):
     After `close` it has no reference cycles, because a peer may have frozen it.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, protected: str = "") -> None:
+        """`protected` names the server if it must have all `_PROTECTIONS`."""
         super().__init__()
+        self._unchecked = protected
         self._ps.nc = weakref.proxy(self)
 
     async def close(self) -> None:
@@ -76,6 +83,14 @@ class _Client(Client):
         await super()._close(status, do_cbs)
 
     async def _process_info(self, info: dict[str, Any], initial_connection: bool = False) -> None:
+        # The first one is the greeting, which comes before the credential is sent.
+        server, self._unchecked = self._unchecked, ""
+        if server and (lacks := [each for key, each in _PROTECTIONS.items() if not info.get(key)]):
+            raise ConfigError(
+                f"{server} admits clients without {' or '.join(lacks)}, so others could read and "
+                "change all data of this secure cell: configure it as in deploy/nats/"
+                "nats-server.conf, or set GAIA_INSECURE=1 where the network is yours alone"
+            )
         if info.get("max_payload", 0) > 0:
             self._max_payload = info["max_payload"]
         await super()._process_info(info, initial_connection)
@@ -84,7 +99,8 @@ class _Client(Client):
 class Connection:
     """Subscriptions last from one server to the next; messages in between are lost."""
 
-    def __init__(self, servers: Sequence[str], credentials: str) -> None:
+    def __init__(self, servers: Sequence[str], credentials: str, *, secure: bool = False) -> None:
+        """With `secure`, each server beyond loopback must require TLS and a credential."""
         self.number = 0
         """Grows with each new connection."""
         self.version: tuple[int, ...] = WANTED_VERSION
@@ -93,6 +109,7 @@ class Connection:
         self._names = ", ".join(servers)
         self._servers = deque(random.sample(servers, len(servers)))
         self._credentials = credentials
+        self._protected = set(servers if secure else ())
         self._client: Client | None = None
         self._ready: Client | None = None
         """The last client whose limits are known."""
@@ -106,9 +123,20 @@ class Connection:
         return 0 if self._ready is None else self._ready.max_payload
 
     async def open(self) -> None:
-        """Connects unless it has done so; raises like `_connect`."""
+        """Connects unless it has done so. Raises like `_connect`, and refuses an old server.
+
+        Later connections only warn of one, so that a running cell survives a server's rollback.
+        """
         if self._keeping is None:
+            self._protected = {each for each in self._protected if not await _is_local(each)}
             await self._connect()
+            if self.version < OLDEST_VERSION:
+                await self._disconnect()
+                raise StartupError(
+                    f"{self._servers[0]} is NATS {dotted(self.version)}, which can lose "
+                    "acknowledged writes in a power cut: upgrade all servers to "
+                    f"{dotted(WANTED_VERSION)} or newer"
+                )
             self._keeping = asyncio.create_task(self._keep(), name="keep-connection")
 
     async def close(self) -> None:
@@ -171,13 +199,15 @@ class Connection:
     async def _connect(self) -> None:
         """Tries each server once.
 
-        Raises `UnavailableError`; `ConfigError` or `StartupError` for a wrong credential.
+        Raises `UnavailableError`; `ConfigError` or `StartupError` for a wrong credential,
+        and `ConfigError` for a server that is open to others.
         """
         login: dict[str, Any] = read_login(self._credentials)
         cause = limited = ""
         for _ in range(len(self._servers)):
             self._servers.rotate()
-            self._client = client = _Client()
+            is_protected = self._servers[0] in self._protected
+            self._client = client = _Client(self._servers[0] if is_protected else "")
             try:
                 await client.connect(
                     self._servers[0],
@@ -197,6 +227,9 @@ class Connection:
                 self._ready = client
                 for subject, receiver in list(self._receivers.items()):
                     await client.subscribe(subject, cb=receiver)
+            except ConfigError:
+                await self._disconnect()
+                raise
             except (NatsError, OSError) as error:
                 await self._disconnect()
                 cause = str(client.last_error or error) or "no answer in time"
@@ -264,6 +297,13 @@ class Connection:
         """Other errors than this end the connection, or show as a gap."""
         if "permissions violation" in str(error).lower():
             self.tell("engine_refuses", f"{error}: allow it for this NATS user")
+
+
+async def _is_local(server: str) -> bool:
+    try:
+        return await is_loopback(server.partition("://")[2])
+    except OSError:  # the name may be known by the time of the connection
+        return False
 
 
 def dotted(version: tuple[int, ...]) -> str:

@@ -34,7 +34,6 @@ _MIN_PAYLOAD_BYTES = 64 << 10
 """Larger commands go in pieces, but small ones that share an entry need some room."""
 _HEADER_BYTES = 128
 """More than the header with an entry's identity needs."""
-_FIRST_SEQ_VERSION = (2, 10)
 _WRONG_LAST_SEQUENCE = (10071, 10164)
 _TOO_LARGE = 10054
 _PASSING = (10008, 10109, 10158)
@@ -50,9 +49,15 @@ class JetStreamLog:
     """The largest block file of nats-server; it has no setting."""
 
     def __init__(
-        self, servers: Sequence[str], cell: str, credentials: str, config: StreamConfig
+        self,
+        servers: Sequence[str],
+        cell: str,
+        credentials: str,
+        config: StreamConfig,
+        *,
+        secure: bool = False,
     ) -> None:
-        self._connection = Connection(servers, credentials)
+        self._connection = Connection(servers, credentials, secure=secure)
         self._config = config
         self._receipts = f"_INBOX.{uuid.uuid4().hex}"
         self._generations: list[streams.Names] = []
@@ -108,8 +113,6 @@ class JetStreamLog:
         connection, config = self._connection, self._config
         step = partial(insist, config)
         had_log = await insist(config, self.exists)
-        if connection.version < _FIRST_SEQ_VERSION:
-            raise streams.too_old_to_restore()
         new = streams.Names(self._names.cell, self._names.generation + had_log)
         self._choose(new)
         try:

@@ -16,7 +16,12 @@ from nats.js.errors import APIError, NotFoundError
 
 from gaia_grpc.config import StreamConfig
 from gaia_grpc.errors import StartupError
-from gaia_grpc.node.stream.jetstream.connection import WANTED_VERSION, Connection, dotted
+from gaia_grpc.node.stream.jetstream.connection import (
+    OLDEST_VERSION,
+    WANTED_VERSION,
+    Connection,
+    dotted,
+)
 
 LOOK_TIMEOUT_S = 1.0
 """For small questions. Servers without a leader never answer them, so they are asked again soon."""
@@ -79,15 +84,11 @@ async def create_log(
         connection, names, config, names.log, subject, republish=republish, first_seq=first
     )
     if (made.first_seq or 1) != first:
-        raise too_old_to_restore()
-
-
-def too_old_to_restore() -> StartupError:
-    """Returns the error for servers that begin each stream at position 1."""
-    return StartupError(
-        "a NATS server is older than 2.10, and can't begin a stream after the entries of a backup: "
-        f"upgrade all servers to {dotted(WANTED_VERSION)} or newer; nothing was changed"
-    )
+        raise StartupError(
+            f"a NATS server is older than {dotted(OLDEST_VERSION)}, and can't begin a stream after "
+            f"the entries of a backup: upgrade all servers to {dotted(WANTED_VERSION)} or newer; "
+            "nothing was changed"
+        )
 
 
 async def delete_unused(connection: Connection, names: Names) -> None:
