@@ -12,6 +12,7 @@ import typer
 from gaia_grpc.cli.options import TransportOption, parse_pairs, use_transport
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.secure.credentials import use_none
+from gaia_grpc.cli.secure.secret_output import protect_output
 from gaia_grpc.errors import ConfigError
 
 if TYPE_CHECKING:
@@ -93,6 +94,8 @@ def up(
     if (room or room_address) and no_web:
         raise ConfigError("--room needs the web pages: leave out --no-web")
     host = room_host(room_address) if room or room_address else ""
+    if not no_web:
+        protect_output()
     use_none()
     use_transport(context, transport)
     cluster = plan_cluster(data_dir, peers, base_port, given, secure=secure, engine=engine or "")

@@ -13,6 +13,7 @@ import typer
 
 from gaia_grpc.cli.connect import require_matching_tls
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, parse_cluster, run_async
+from gaia_grpc.cli.secure.secret_output import print_or_withhold
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.common.logs import configure_logs
 from gaia_grpc.errors import ConfigError, StartupError
@@ -59,7 +60,12 @@ TlsCert = Annotated[
 TlsKey = Annotated[
     Path | None, typer.Option("--tls-key", metavar="FILE", help="Private key of that certificate.")
 ]
-Insecure = Annotated[bool, typer.Option("--insecure", help="A reverse proxy terminates TLS.")]
+Insecure = Annotated[
+    bool,
+    typer.Option(
+        "--insecure", help="A reverse proxy terminates TLS, or the network is yours alone."
+    ),
+]
 Doors = Annotated[
     Path | None,
     typer.Option(
@@ -122,8 +128,11 @@ def web(
 
     def announce(address: str) -> None:
         scheme = "https" if config.certificate else "http"
-        for line in link_lines(address, tokens or Tokens(OWN_TOKEN, OWN_TOKEN), scheme):
-            print(line)
+        links = "\n".join(link_lines(address, tokens or Tokens(OWN_TOKEN, OWN_TOKEN), scheme))
+        if tokens is None:
+            print(links)
+        else:
+            print_or_withhold(links, f"the links' tokens are in {secret_file}")
         if config.doors.provider:
             print(f"sign-in  {config.doors.public_url}/signin")
         print("ready; Ctrl-C stops the pages", flush=True)

@@ -7,4 +7,5 @@ invitation.py     makes join tokens
 joining.py        `gaia serve --join-token`
 last_uses.py      when tokens were last used
 recovery.py       `gaia access ca` and `gaia access recover`
+secret_output.py  keeps printed secrets out of public files
 """

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import ssl
-import sys
 import threading
 import time
 from pathlib import Path
@@ -15,6 +14,7 @@ from google.protobuf.duration_pb2 import Duration
 
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.rpc import to_command_error
+from gaia_grpc.cli.secure.secret_output import print_or_withhold
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.common.credentials import Credentials, open_channel, read_credentials
 from gaia_grpc.common.peer_names import CLUSTER
@@ -80,10 +80,12 @@ def _tell(config: PeerConfig) -> None:
             token = invite(credentials.addresses[0], credentials)
         except (GaiaError, OSError):
             continue  # not ready yet
-        sys.stdout.write(
+        print(
             f"the operator's credentials are in {file}\n"
-            f"whoever has a copy of {file.parent / 'tls'} is a peer and an operator\n"
-            f"other machines join within an hour by: gaia serve --join-token {token}\n"
+            f"whoever has a copy of {file.parent / 'tls'} is a peer and an operator"
         )
-        sys.stdout.flush()
+        print_or_withhold(
+            f"other machines join within an hour by: gaia serve --join-token {token}",
+            "`gaia peers invite` prints how other machines join",
+        )
         return

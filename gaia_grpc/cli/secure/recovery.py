@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from gaia_grpc.cli.options import run_async
+from gaia_grpc.cli.secure.secret_output import protect_output
 from gaia_grpc.common.addresses import is_wildcard
 from gaia_grpc.common.credentials import Credentials, make_token, to_text
 from gaia_grpc.errors import ConfigError, UnavailableError
@@ -60,6 +61,7 @@ def recover(
 
     Run it on the machine of a peer, while the cluster runs.
     """
+    protect_output()
     token = make_token()
     digest = hashlib.sha256(token.encode()).digest()
     config = None if peer else _saved_config(data_dir)

@@ -1,0 +1,106 @@
+"""A secret that the shell redirects into a file is not left readable by all users."""
+
+import asyncio
+import os
+import subprocess
+import sys
+from contextlib import redirect_stdout
+
+import pytest
+
+from gaia_grpc.cli.main import main
+from gaia_grpc.cli.secure.secret_output import print_or_withhold
+from gaia_grpc.testing import Cluster, free_ports, peer_environment
+from tests.cli.test_up import free_base_port
+from tests.support.local_cluster import until
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(1, secure=True) as started:
+        yield started
+
+
+@pytest.fixture
+def redirected(cluster, tmp_path, monkeypatch):
+    """Runs `gaia WORDS > FILE`; returns the exit code, and the file's mode and text."""
+    monkeypatch.setenv("GAIA_CREDENTIALS", cluster.credentials)
+    peer = cluster.peer("n1")
+
+    def run(line, mode=0o644):
+        line = line.format(peer=peer, file=cluster.credentials, folder=tmp_path)
+        with (tmp_path / "out").open("w") as file, redirect_stdout(file):
+            (tmp_path / "out").chmod(mode)
+            code = main(line.split())
+        return code, (tmp_path / "out").stat().st_mode & 0o777, (tmp_path / "out").read_text()
+
+    return run
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "access add prometheus --role reader",
+        "access add pat --role operator --link --to {folder}",
+        "access renew operator",
+        "access show {file} --token",
+        "access recover --data-dir {peer.data_dir} --peer {peer.peer_address}",
+        "peers invite",
+    ],
+)
+def test_a_public_file_becomes_private(redirected, line):
+    code, mode, text = redirected(line)
+    assert (code, mode) == (0, 0o600)
+    assert "gaia_" in text or "gaia-join" in text
+
+
+def test_a_group_keeps_its_access_and_other_output_its_mode(redirected):
+    assert redirected("access show {file} --token", 0o640)[:2] == (0, 0o640)
+    assert redirected("access add web --role reader --to {folder}")[:2] == (0, 0o644)
+
+
+@pytest.fixture
+def foreign_file(monkeypatch):
+    def refuse(*_):
+        raise PermissionError(1, "Operation not permitted")
+
+    monkeypatch.setattr(os, "fchmod", refuse)
+
+
+@pytest.mark.usefixtures("foreign_file")
+def test_no_token_is_made_for_a_public_file_of_another_user(redirected, capsys):
+    assert redirected("access renew operator --now") == (2, 0o644, "")
+    assert "chmod 600" in capsys.readouterr().err
+    assert redirected("access list")[0] == 0  # the old token still works
+
+
+@pytest.mark.usefixtures("foreign_file")
+def test_a_server_leaves_its_secret_out_of_such_a_file(tmp_path):
+    with (tmp_path / "log").open("w") as file, redirect_stdout(file):
+        (tmp_path / "log").chmod(0o644)
+        print_or_withhold("gaia_token", "see tokens.json")
+    text = (tmp_path / "log").read_text()
+    assert ("gaia_token" in text, "see tokens.json" in text) == (False, True)
+
+
+@pytest.mark.parametrize(
+    ("line", "secret"),
+    [
+        ("web --cluster 127.0.0.1:{0} --listen 127.0.0.1:{1}", "/cluster#"),
+        ("serve --secure --listen 127.0.0.1:{0} --peer-listen 127.0.0.1:{1}", "gaia-join"),
+        ("up --peers 1 --no-grader --base-port {base} --web-port {1}", "/cluster#"),
+    ],
+    ids=["web", "serve", "up"],
+)
+def test_the_log_of_a_server_becomes_private(tmp_path, line, secret):
+    words = line.format(*free_ports(2), base=free_base_port()).split()
+    with (log := tmp_path / "log").open("w") as file:
+        log.chmod(0o644)
+        command = [sys.executable, "-m", "gaia_grpc", *words]
+        with subprocess.Popen(command, cwd=tmp_path, env=peer_environment(), stdout=file) as server:
+            try:
+                asyncio.run(until(lambda: secret in log.read_text() or server.poll() is not None))
+            finally:
+                server.terminate()
+    assert secret in log.read_text()
+    assert log.stat().st_mode & 0o777 == 0o600
