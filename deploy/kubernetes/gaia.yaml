@@ -1,6 +1,5 @@
-# Three peers, their addresses, and the web pages:  kubectl apply -n school -f gaia.yaml
-# In the cluster's network there is no TLS: the NetworkPolicy lets in only pods of this namespace
-# with the label `gaia-client: "true"`. It needs a network plugin that knows policies.
+# A secure cluster of three peers, the web pages, a grader and backups.
+# docs/operators/containers.md has the commands that make its Secrets.
 apiVersion: v1
 kind: Service
 metadata:
@@ -38,9 +37,6 @@ spec:
   template:
     metadata:
       labels: {app: gaia}
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "9464"
     spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
@@ -60,6 +56,27 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app: gaia}
+      # The peer signs its own certificate with the CA, and writes its key beside it.
+      initContainers:
+        - name: ca
+          image: gaia
+          command: [sh, -ec, "umask 077; mkdir -p data/tls; cat /run/gaia-ca/ca.pem > data/tls/ca.pem; cat /run/gaia-ca/ca.key > data/tls/ca.key"]
+          resources:
+            requests:
+              cpu: 10m
+              memory: 16Mi
+            limits:
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: data
+              mountPath: /var/lib/gaia
+            - name: ca
+              mountPath: /run/gaia-ca
       containers:
         - name: peer
           image: gaia
@@ -84,8 +101,9 @@ spec:
               value: 0.0.0.0:9464
             - name: GAIA_PEERS
               value: gaia-0=gaia-0.gaia-peers:50151,gaia-1=gaia-1.gaia-peers:50151,gaia-2=gaia-2.gaia-peers:50151
-            - name: GAIA_INSECURE
-              value: "true"
+            # For `kubectl exec POD -- gaia ...`; the peer does not read it.
+            - name: GAIA_CREDENTIALS
+              value: /var/lib/gaia/operator.json
             - name: GAIA_LOG_FORMAT
               value: json
           ports:
@@ -95,25 +113,20 @@ spec:
               containerPort: 50151
             - name: metrics
               containerPort: 9464
-          # Passes once a leader accepts writes. Until then nothing restarts the pod for a day: peers
-          # without a majority are sound.
+          # Passes once this peer accepts writes. Until then nothing restarts the pod for a day: peers
+          # without a majority are sound. Kubernetes' gRPC probes can't use TLS.
           startupProbe:
-            exec:
-              command: [gaia, status, --cluster, "127.0.0.1:50051"]
+            httpGet: {path: /ready, port: metrics, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 10
             failureThreshold: 17280
-          # Without a name: does this peer accept writes?
           readinessProbe:
-            grpc:
-              port: 50051
+            httpGet: {path: /ready, port: metrics, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 2
-          # With this name: does the process answer at all?
+          # Does the process answer at all?
           livenessProbe:
-            grpc:
-              port: 50051
-              service: liveness
+            httpGet: {path: /live, port: metrics, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -134,6 +147,10 @@ spec:
             - name: temporary
               mountPath: /tmp
       volumes:
+        - name: ca
+          secret:
+            secretName: gaia-ca
+            defaultMode: 0440
         - name: temporary
           emptyDir: {}
   volumeClaimTemplates:
@@ -167,8 +184,8 @@ spec:
   ports:
     - name: clients
       port: 50051
-      appProtocol: grpc
 ---
+# A second barrier, where the network plugin enforces policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -217,18 +234,23 @@ spec:
       containers:
         - name: web
           image: gaia
-          # The tokens and the key of the passes are in a Secret, so that they outlive the pod.
-          args: [web, --listen, "0.0.0.0:8080", --secret-file, /run/gaia/tokens.json]
+          args:
+            - web
+            - --listen=0.0.0.0:8443
+            - --tls-cert=/run/gaia-tls/tls.crt
+            - --tls-key=/run/gaia-tls/tls.key
+            # The key of the passes is in a Secret, so that it outlives the pod.
+            - --secret-file=/run/gaia/tokens.json
           env:
+            - name: GAIA_CREDENTIALS
+              value: /run/gaia-credentials/web.json
             - name: GAIA_CLUSTER
               value: gaia-0.gaia-peers:50051,gaia-1.gaia-peers:50051,gaia-2.gaia-peers:50051
           ports:
-            - name: http
-              containerPort: 8080
+            - name: https
+              containerPort: 8443
           readinessProbe:
-            httpGet:
-              path: /
-              port: http
+            httpGet: {path: /, port: https, scheme: HTTPS}
           resources:
             requests:
               cpu: 100m
@@ -241,11 +263,24 @@ spec:
             capabilities:
               drop: [ALL]
           volumeMounts:
+            - name: credentials
+              mountPath: /run/gaia-credentials
+            - name: tls
+              mountPath: /run/gaia-tls
             - name: tokens
               mountPath: /run/gaia
             - name: temporary
               mountPath: /tmp
       volumes:
+        - name: credentials
+          secret:
+            secretName: gaia-credentials
+            items: [{key: web.json, path: web.json}]
+            defaultMode: 0440
+        - name: tls
+          secret:
+            secretName: gaia-web-tls
+            defaultMode: 0440
         - name: tokens
           secret:
             secretName: gaia-web
@@ -261,9 +296,10 @@ metadata:
 spec:
   selector: {app: gaia-web}
   ports:
-    - name: http
-      port: 80
-      targetPort: http
+    - name: https
+      port: 443
+      targetPort: https
+      appProtocol: https
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -285,6 +321,7 @@ spec:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
+        fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -292,6 +329,8 @@ spec:
           image: gaia
           args: [worker]
           env:
+            - name: GAIA_CREDENTIALS
+              value: /run/gaia-credentials/grader.json
             - name: GAIA_CLUSTER
               value: gaia-0.gaia-peers:50051,gaia-1.gaia-peers:50051,gaia-2.gaia-peers:50051
           resources:
@@ -305,6 +344,15 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          volumeMounts:
+            - name: credentials
+              mountPath: /run/gaia-credentials
+      volumes:
+        - name: credentials
+          secret:
+            secretName: gaia-credentials
+            items: [{key: grader.json, path: grader.json}]
+            defaultMode: 0440
 ---
 # Give it a storageClassName whose disks are not those of the peers.
 apiVersion: v1
@@ -349,8 +397,10 @@ spec:
           containers:
             - name: backup
               image: gaia
-              args: [backup, /var/lib/gaia, --keep, "14"]
+              args: [backup, /var/lib/gaia, --keep-days, "14"]
               env:
+                - name: GAIA_CREDENTIALS
+                  value: /run/gaia-credentials/backup.json
                 - name: GAIA_CLUSTER
                   value: gaia-0.gaia-peers:50051,gaia-1.gaia-peers:50051,gaia-2.gaia-peers:50051
               # To verify the file, it builds the whole state, as a peer does.
@@ -368,7 +418,14 @@ spec:
               volumeMounts:
                 - name: backups
                   mountPath: /var/lib/gaia
+                - name: credentials
+                  mountPath: /run/gaia-credentials
           volumes:
+            - name: credentials
+              secret:
+                secretName: gaia-credentials
+                items: [{key: backup.json, path: backup.json}]
+                defaultMode: 0440
             - name: backups
               persistentVolumeClaim:
                 claimName: gaia-backups

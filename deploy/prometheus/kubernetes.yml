@@ -8,9 +8,18 @@ rule_files:
   - gaia.rules.yml
 
 scrape_configs:
-  - job_name: gaia
+  # Each cluster has its own CA and token, so it needs its own job.
+  - job_name: gaia-school
+    scheme: https
+    tls_config:
+      ca_file: gaia-ca.pem
+      server_name: cluster.gaia # each peer's certificate has this name
+    authorization:
+      credentials_file: gaia-token
     kubernetes_sd_configs:
       - role: pod
+        namespaces:
+          names: [school]
         selectors:
           - role: pod
             label: app=gaia
@@ -18,10 +27,6 @@ scrape_configs:
       - source_labels: [__meta_kubernetes_pod_container_port_name]
         regex: metrics
         action: keep
-      # The rules and the dashboard tell clusters apart by `job`.
-      - source_labels: [__meta_kubernetes_namespace]
-        replacement: gaia-$1
-        target_label: job
       # A pod keeps its name, but not its address.
       - source_labels: [__meta_kubernetes_pod_name]
         target_label: instance

@@ -7,11 +7,14 @@ import json
 import os
 import re
 import subprocess
+import sys
 from contextlib import ExitStack
+from pathlib import Path
 
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
+from tests.cli.init.school import write_inputs
 from tests.deploy.readers import DEPLOY, find_program
 from tests.support.local_cluster import until
 from tests.support.pages import FENCED, ROOT
@@ -22,6 +25,41 @@ COMPOSE, MANIFEST = DEPLOY / "docker/compose.yaml", DEPLOY / "kubernetes/gaia.ya
 
 def test_kubernetes_replaces_no_peer_by_itself():
     assert re.search(r"updateStrategy:\s+type: OnDelete", MANIFEST.read_text())
+
+
+def test_the_manifest_is_secure_and_the_manual_makes_each_of_its_secrets(tmp_path):
+    manifest = MANIFEST.read_text()
+    assert "insecure" not in manifest.lower()
+    assert not re.search(r"^ +grpc:", manifest, re.M), "such a probe can't use TLS"
+    write_inputs(tmp_path)
+    manual = (ROOT / "docs/operators/containers.md").read_text()
+    script = "".join(code for _, code in FENCED.findall(manual) if "create secret" in code)
+    kubectl = find_program("kubectl", "conda-forge: kubernetes-client")
+    keys = "{{range $key, $_ := .data}}{{$.metadata.name}}/{{$key}} {{end}}"
+    shown = f"--dry-run=client -o go-template='{keys}'"
+    offline = f'kubectl() {{ [ $1 = exec ] || {kubectl} --kubeconfig=/dev/null "$@" {shown}; }}'
+    variables = {"PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}"}
+    made = subprocess.check_output(
+        ["bash", "-ec", f"{offline}\n{script}"], cwd=tmp_path, env=variables, text=True
+    )
+    secrets = dict(re.findall(r"- name: (\S+)\s+secret:\s+secretName: (\S+)", manifest))
+    mounts = re.findall(r"- name: (\S+)\s+mountPath: /run/(\S+)", manifest)
+    places = {folder: secrets[volume] for volume, folder in mounts}
+    read = re.findall(r"/run/([\w-]+)/([\w.]+)", manifest)
+    assert {f"{places[folder]}/{name}" for folder, name in read} == set(
+        re.findall(r"gaia-\S+/\S+", made)
+    )
+    assert (tmp_path / "tokens.json").stat().st_mode & 0o777 == 0o600
+
+
+def test_each_service_of_compose_says_that_it_is_open_and_only_this_machine_reaches_it():
+    services = read_compose()["services"]
+    assert "--insecure" in services["web"]["command"]
+    assert {services[name]["environment"]["GAIA_INSECURE"] for name in ("n1", "n2", "n3")} == {
+        "true"
+    }
+    ports = [port for each in services.values() for port in each.get("ports", ())]
+    assert {port["host_ip"] for port in ports} == {"127.0.0.1"}
 
 
 def read_compose(**variables):

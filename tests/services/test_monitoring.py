@@ -27,6 +27,7 @@ from gaia_grpc.services.monitoring.certificates import ServedCertificates
 from gaia_grpc.services.monitoring.page import MetricsPage
 from gaia_grpc.services.monitoring.reading import Reader
 from gaia_grpc.tls.folder import TlsFolder, create
+from tests.support.local_cluster import until
 from tests.support.secure_peer import serve_school
 from tests.support.served_peer import TIMEOUT_S, ServedPeer, failure_of, peer_config, serve_peer
 
@@ -51,7 +52,9 @@ async def paged(
         peer.node, lambda: times, port.calls, port.metric_gate, port.services.last_backup
     )
     certificates = None if folder is None else ServedCertificates(folder)
-    served = MetricsPage(config, reader, peer.port.services.guard, certificates)
+    served = MetricsPage(
+        config, reader, lambda: port.health.serving, port.services.guard, certificates
+    )
     await served.start()
     try:
         yield served
@@ -287,15 +290,33 @@ async def test_an_open_peer_shows_others_nothing_unless_told_so() -> None:
 
 
 @pytest.mark.usefixtures("reachable")
-async def test_a_secure_peer_shows_readers_its_page_by_https(tmp_path: Path) -> None:
+@pytest.mark.parametrize("insecure", [False, True])
+async def test_a_secure_peer_shows_readers_its_page_by_https(tmp_path: Path, insecure) -> None:
     create(tmp_path / "tls", datetime.now(UTC))
     folder = TlsFolder(tmp_path / "tls", "0b7c", ["127.0.0.1"], lambda: datetime.now(UTC))
     trust = ssl.create_default_context(cadata=folder.current.ca.decode())
-    async with serve_school() as peer, paged(peer, folder) as served:
+    async with serve_school() as peer, paged(peer, folder, insecure=insecure) as served:
         for token, status in (("", 401), ("nobody", 401), ("kim", 403), ("page", 200)):
             line, _ = await request(served, token=token, ssl=trust)
             assert line.split()[1] == str(status), token
         assert await request(served, token="page") == ["", ""]
+
+
+@pytest.mark.usefixtures("reachable")
+async def test_the_probes_need_no_token_and_a_peer_without_writes_is_live(tmp_path: Path) -> None:
+    create(tmp_path / "tls", datetime.now(UTC))
+    folder = TlsFolder(tmp_path / "tls", "0b7c", ["127.0.0.1"], lambda: datetime.now(UTC))
+    trust = ssl.create_default_context(cadata=folder.current.ca.decode())
+    async with serve_school() as peer, paged(peer, folder) as served:
+
+        async def codes():
+            paths = ("/ready", "/live", "/metrics")
+            return [(await request(served, f"GET {each}", ssl=trust))[0][9:12] for each in paths]
+
+        assert await codes() == ["200", "200", "401"]
+        peer.node.set_status(writable=False)
+        await until(lambda: not peer.port.health.serving)
+        assert await codes() == ["503", "200", "401"]
 
 
 @pytest.mark.parametrize(

@@ -1,8 +1,10 @@
-"""Serves `/metrics` over HTTP.
+"""Serves `/metrics` over HTTP, and the probes `/ready` and `/live`.
 
 On an address that only this machine reaches, the page is open. Elsewhere a secure peer shows it by
 HTTPS, with the certificate of its client port, to whoever has the token of a reader or an operator.
 An open peer has neither, so it must be told `--insecure`.
+
+The probes need no token, like gRPC's health check. Kubernetes can't call that one over TLS.
 
 The page is written in pieces, so that other work goes on in between.
 """
@@ -11,7 +13,7 @@ from __future__ import annotations
 
 import asyncio
 import ssl
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from http import HTTPStatus
 from http.client import HTTPException, HTTPMessage, parse_headers
 from io import BytesIO
@@ -42,6 +44,8 @@ if TYPE_CHECKING:
     from gaia_grpc.tls.ports import PeerCredentials
 
 PATH = "/metrics"
+READY_PATH = "/ready"
+LIVE_PATH = "/live"
 CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8"
 READERS = (access_pb2.ROLE_READER, access_pb2.ROLE_DOOR, access_pb2.ROLE_OPERATOR)
 MOST_CONNECTIONS = 20
@@ -61,6 +65,7 @@ class MetricsPage:
         self,
         config: PeerConfig,
         reader: Reader,
+        is_ready: Callable[[], bool],
         guard: Guard | None = None,
         certificates: ServedCertificates | None = None,
     ) -> None:
@@ -69,6 +74,7 @@ class MetricsPage:
         self._address = config.metrics_listen
         self._insecure = config.insecure
         self._reader = reader
+        self._is_ready = is_ready
         self._guard = guard
         self._certificates = certificates
         self._process = ProcessCollector(registry=None)
@@ -82,7 +88,7 @@ class MetricsPage:
         try:
             if await is_loopback(self._address):
                 self._guard = None
-            elif not self._insecure:
+            elif self._certificates is not None or not self._insecure:
                 context = self._require_tls()
             self._server = await asyncio.start_server(
                 self._serve,
@@ -139,8 +145,13 @@ class MetricsPage:
             return HTTPStatus.BAD_REQUEST, b"this is not a request of HTTP/1.1\n"
         if words[0] not in (b"GET", b"HEAD"):
             return HTTPStatus.METHOD_NOT_ALLOWED, b"only GET and HEAD\n"
-        if words[1].partition(b"?")[0] != PATH.encode():
-            return HTTPStatus.NOT_FOUND, f"the only page here is {PATH}\n".encode()
+        path = words[1].partition(b"?")[0].decode("latin-1")
+        if path == READY_PATH and not self._is_ready():
+            return HTTPStatus.SERVICE_UNAVAILABLE, b"this peer accepts no writes\n"
+        if path in (READY_PATH, LIVE_PATH):
+            return HTTPStatus.OK, b"ok\n"
+        if path != PATH:
+            return HTTPStatus.NOT_FOUND, f"try {PATH}, {READY_PATH} or {LIVE_PATH}\n".encode()
         try:
             if self._guard is not None:
                 headers = parse_headers(BytesIO(rest))
@@ -207,4 +218,6 @@ def make_page(
         replicated, snapshots.times, port.calls, port.metric_gate, port.services.last_backup
     )
     certificates = None if tls is None else ServedCertificates(tls.folder)
-    return MetricsPage(config, reader, port.services.guard, certificates)
+    return MetricsPage(
+        config, reader, lambda: port.health.serving, port.services.guard, certificates
+    )
