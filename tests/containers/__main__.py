@@ -4,11 +4,12 @@ downloads.py      the engine and the stand-in for the base image
 engine.py, .sh    the engine in its private namespaces
 host.py           the operator's machine: the manual's commands, and a client
 pods.py           the manifest's pods as containers
+kubectl.sh        the manual's `kubectl create secret` and `kubectl exec` for those containers
 check_*.py        the tests; pytest does not collect these names by itself, as they need the engine
 
-The tests also start the Compose file of 0.7.0 with the current image, with `nofile` lowered if the
-engine allows less. The pods run with their users, memory limits and probes, through an update and a
-restore. The shell opens in a temporary copy of the project; ARGS runs a command instead.
+The tests also upgrade the last release's Compose cluster, and make its open pods secure. The pods
+run with their users, memory limits and probes, through an update and a restore. The shell opens in
+a temporary copy of the project; ARGS runs a command instead.
 """
 
 import argparse
@@ -20,10 +21,10 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
-from tests.containers.downloads import CACHE, PYTHON, RELEASE, RELEASE_COMMIT, WHEELS
+from tests.containers.downloads import CACHE, PYTHON, WHEELS
 from tests.containers.engine import check_machine, open_engine
 from tests.support.pages import ROOT
-from tests.systemd.image import make_repository
+from tests.systemd.image import RELEASE, make_repository
 
 
 def run_beside_engine(command, minutes):
@@ -32,7 +33,7 @@ def run_beside_engine(command, minutes):
     with ExitStack() as stack:
         with tempfile.TemporaryDirectory() as scratch:
             origin = Path(scratch, "origin")
-            if RELEASE not in make_repository(origin, {RELEASE: RELEASE_COMMIT}, WHEELS, PYTHON):
+            if RELEASE not in make_repository(origin, WHEELS, PYTHON):
                 sys.exit(f"error: this clone lacks release {RELEASE}: run `git fetch --unshallow`")
             folder = stack.enter_context(open_engine())
             origin.rename(folder / "origin")

@@ -2,20 +2,18 @@
 
 import json
 import re
-import resource
 from urllib.request import urlopen
 
 import pytest
 
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.containers import host
-from tests.containers.downloads import RELEASE
 from tests.containers.host import CLONE, COMPOSE_FOLDER, blocks, inline, shell
 from tests.systemd.containers import wait_until
+from tests.systemd.image import RELEASE
 
 PEERS = {"gaia-n1-1", "gaia-n2-1", "gaia-n3-1"}
 ALL = {*PEERS, "gaia-web-1", "gaia-grader-1", "gaia-backup-1"}
-OPEN_FILES = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
 START, SHOW = blocks("Docker Compose")
 BACK_UP = inline("docker compose exec backup")
 
@@ -84,24 +82,16 @@ class TestNewCluster:
         assert set(host.containers()) == ALL
 
 
-def check_out_released_file():
-    """It asks for 65,536 open files, which only an engine with that many could ever start."""
-    released = shell(f"git show {RELEASE}:./compose.yaml")
-    limit = f"nofile: {min(65536, OPEN_FILES)}"
-    (COMPOSE_FOLDER / "compose.yaml").write_text(released.replace("nofile: 65536", limit))
-
-
 def images():
     return {each["Image"] for each in host.containers().values()}
 
 
-def test_a_released_cluster_is_upgraded_in_turn_and_its_file_keeps_working():
+def test_a_released_cluster_is_upgraded_in_turn_and_its_file_needs_one_option():
     prepare, loop = blocks("Upgrade")
     with host.cleaning_up():
         shell(f"git reset --hard {RELEASE}")
-        check_out_released_file()
         shell(START, cwd=CLONE)
-        shell(f"git checkout compose.yaml; {BACK_UP}")
+        shell("docker compose exec backup gaia backup /var/lib/gaia --keep 14")
         [level], old_links, old_backups, old_images = levels(), links(), backups(), images()
         assert str(level) in shell(inline("docker compose exec web gaia peers")).split()
         with host.writing():
@@ -119,8 +109,10 @@ def test_a_released_cluster_is_upgraded_in_turn_and_its_file_keeps_working():
         wait_until(lambda: backups() > old_backups)
 
         tasks = host.stored_tasks()
-        check_out_released_file()
+        released = shell(f"git show {RELEASE}:./compose.yaml")
+        (COMPOSE_FOLDER / "compose.yaml").write_text(released.replace("[web,", "[web, --insecure,"))
         shell("docker compose up --wait")
         assert images() == {built["Id"]}
         assert set(host.containers()) == ALL
+        assert links() == old_links
         assert {*tasks, host.write_task()} == host.stored_tasks()

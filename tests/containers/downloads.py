@@ -10,8 +10,6 @@ CACHE = ROOT / ".cache/containers"
 WHEELS = CACHE / "wheels"
 SUITE, PYTHON = "trixie", "3.13"
 BASE_IMAGE = f"python:{PYTHON}-slim"
-RELEASE, RELEASE_COMMIT = "0.7.0", "7e4caeb9"
-"""The release whose Compose file and volumes are upgraded."""
 
 
 def download_engine():

@@ -6,7 +6,9 @@ There is no kubelet, so nothing here tests scheduling, Services or the network p
 import os
 import re
 import shlex
+import ssl
 import subprocess
+from pathlib import Path
 from urllib.request import urlopen
 
 import grpc
@@ -16,11 +18,18 @@ from grpc_health.v1 import health_pb2, health_pb2_grpc
 from tests.containers.host import CLONE, containers, shell
 
 NETWORK = "pods"
+MANIFEST = "deploy/kubernetes/gaia.yaml"
+SECRETS = CLONE / "secrets"
 
 
-def read_workloads():
+def type_commands(script):
+    """Runs commands of the manual, with the `kubectl` of kubectl.sh."""
+    return shell(f"SECRETS={SECRETS}; . {Path(__file__).with_name('kubectl.sh')}\n{script}", CLONE)
+
+
+def read_workloads(text):
     """Returns the specification of each StatefulSet, Deployment and job, by name."""
-    documents = yaml.safe_load_all((CLONE / "deploy/kubernetes/gaia.yaml").read_text())
+    documents = yaml.safe_load_all(text)
     return {
         each["metadata"]["name"]: each["spec"].get("jobTemplate", each)["spec"]
         for each in documents
@@ -46,31 +55,48 @@ class Pod:
                 each.chmod(0o2775)
         return folder
 
-    def add_secret(self, volume_name, file):
-        [volume] = [each for each in self._spec["volumes"] if each["name"] == volume_name]
-        copy = self.volume(volume_name) / file.name
-        copy.write_bytes(file.read_bytes())
-        copy.chmod(volume["secret"]["defaultMode"])
+    def _mounted_secret(self, name, secret):
+        """Returns a folder with those files of a Secret that the volume names."""
+        source, folder = SECRETS / secret["secretName"], self.volume(name)
+        every = [{"key": each.name, "path": each.name} for each in source.iterdir()]
+        for item in secret.get("items", every):
+            copy = folder / item["path"]
+            copy.write_bytes((source / item["key"]).read_bytes())
+            os.chown(copy, 0, self._spec["securityContext"].get("fsGroup", 0))
+            copy.chmod(secret["defaultMode"])
+        return folder
+
+    def mount(self, name, path):
+        """Returns the flag that mounts a volume of this pod."""
+        for each in self._spec.get("volumes", ()):
+            if each["name"] == name and "secret" in each:
+                return f"--volume={self._mounted_secret(name, each['secret'])}:{path}:ro"
+        return f"--volume={self.volume(name)}:{path}"
 
     def run(self, *flags, args=None, config_maps=None):
-        container = self._container
-        secrets = {each["name"] for each in self._spec.get("volumes", ()) if "secret" in each}
-        words = ["docker", "run", f"--name={self.name}", f"--hostname={self.name}"]
-        words += [f"--network={NETWORK}", *self._flags, *flags, *self._restrictions()]
-        words += [f"--env={key}={value}" for key, value in self._variables(config_maps or {})]
-        for mount in container.get("volumeMounts", ()):
-            mode = "ro" if mount["name"] in secrets else "rw"
-            words.append(f"--volume={self.volume(mount['name'])}:{mount['mountPath']}:{mode}")
-        return shell(shlex.join([*words, container["image"], *(args or container.get("args", ()))]))
+        """With `args` it is another pod with the same volumes, without the init containers."""
+        for each in () if args else self._spec.get("initContainers", ()):
+            program, *rest = each["command"]
+            self._run(each, ["--rm", f"--entrypoint={program}"], rest)
+        own = [f"--name={self.name}", f"--hostname={self.name}", *self._flags, *flags]
+        own += [f"--env={key}={value}" for key, value in self._variables(config_maps or {})]
+        return self._run(self._container, own, args or self._container.get("args", ()))
 
-    def _restrictions(self):
-        context = self._spec["securityContext"] | self._container["securityContext"]
+    def _run(self, container, flags, args):
+        words = ["docker", "run", f"--network={NETWORK}", *flags, *self._restrictions(container)]
+        words += [
+            self.mount(at["name"], at["mountPath"]) for at in container.get("volumeMounts", ())
+        ]
+        return shell(shlex.join([*words, container["image"], *args]))
+
+    def _restrictions(self, container):
+        context = self._spec["securityContext"] | container["securityContext"]
         return [
             f"--user={context['runAsUser']}:{context['runAsGroup']}",
             f"--read-only={context['readOnlyRootFilesystem']}",
             f"--security-opt=no-new-privileges={not context['allowPrivilegeEscalation']}",
             *(f"--cap-drop={each}" for each in context["capabilities"]["drop"]),
-            f"--memory={self._container['resources']['limits']['memory']}B",
+            f"--memory={container['resources']['limits']['memory']}B",
             f"--stop-timeout={self._spec.get('terminationGracePeriodSeconds', 30)}",
         ]
 
@@ -111,5 +137,7 @@ class Pod:
             return response.status == response.SERVING
         ports = {each["name"]: each["containerPort"] for each in self._container["ports"]}
         port, path = ports[probe["httpGet"]["port"]], probe["httpGet"]["path"]
-        with urlopen(f"http://{self.address()}:{port}{path}", timeout=timeout_s) as response:
+        url = f"{probe['httpGet'].get('scheme', 'HTTP')}://{self.address()}:{port}{path}"
+        unchecked = ssl._create_unverified_context()  # like the kubelet
+        with urlopen(url, timeout=timeout_s, context=unchecked) as response:
             return response.status == 200

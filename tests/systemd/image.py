@@ -11,15 +11,14 @@ from pathlib import Path
 import pytest
 
 from tests.support.pages import ROOT
-from tests.support.quick_run import few
 
 CACHE = ROOT / ".cache/systemd"
 PACKAGES = (
     "systemd,systemd-sysv,systemd-container,dbus,python3,python3-venv,git,iproute2,hostname,mount"
 )
 SUITE, PYTHON = "bookworm", "3.11"
-RELEASES = dict(reversed(few([("0.3.0", "f9eb1102"), ("0.2.0", "c36acfa")], 1)))
-"""From which machines are upgraded, the oldest first."""
+RELEASE, RELEASE_COMMIT = "0.12.0", "8096c761"
+"""The last release, whose machines and containers are upgraded."""
 TODAY = "today"
 PINNED = "deploy/requirements.txt"
 TIMEOUT_S = 900
@@ -64,15 +63,14 @@ def _prepare_boot(root):
         (root / f"etc/systemd/system/{name}.timer").symlink_to("/dev/null")
 
 
-def make_repository(folder, releases=RELEASES, wheels=CACHE / "wheels", python=PYTHON):
-    """Commits each release that git has, and then the work tree; returns their tags."""
+def make_repository(folder, wheels=CACHE / "wheels", python=PYTHON):
+    """Commits the last release if git has it, and then the work tree; returns their tags."""
     own = ("git", "-C", folder, "-c", "user.name=test", "-c", "user.email=test@example.org")
     run("git", "init", "--quiet", "--initial-branch=main", folder)
     archives = {}
-    for tag, commit in releases.items():
-        found = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True)
-        if found.returncode == 0:
-            archives[tag] = found.stdout
+    found = subprocess.run(["git", "archive", RELEASE_COMMIT], cwd=ROOT, capture_output=True)
+    if found.returncode == 0:
+        archives[RELEASE] = found.stdout
     names = run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT)
     pack = ("tar", "--create", "--null", "--ignore-failed-read", "--files-from=-")
     archives[TODAY] = run(*pack, cwd=ROOT, input=names)

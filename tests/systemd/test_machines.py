@@ -5,15 +5,16 @@ import os
 import re
 import shlex
 import shutil
+import uuid
 
 import pytest
 
 from gaia_grpc import __version__
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.cli.init.manual import PLACES, blocks
 from tests.cli.init.school import NAME, Done, write_inputs
-from tests.support.quick_run import few
 from tests.systemd.containers import open_network
-from tests.systemd.image import RELEASES, TODAY, make_repository, run
+from tests.systemd.image import RELEASE, RELEASE_COMMIT, TODAY, make_repository, run
 
 pytestmark = [
     pytest.mark.slow,
@@ -55,7 +56,7 @@ class School:
     def begin(self, version):
         """Gives all machines an empty disk with that version, and empties the share."""
         if version not in self.versions:
-            pytest.skip(f"needs the commit {RELEASES[version]} in this clone")
+            pytest.skip(f"needs the commit {RELEASE_COMMIT} in this clone")
         for each in self.machines:
             each.cut_power()
         shutil.rmtree(self.folder / "share", ignore_errors=True)
@@ -80,8 +81,11 @@ class School:
     def printed(self, version, heading):
         if version == TODAY:
             return blocks(heading)
-        show = ("git", "-C", self.folder / "origin", "show", f"{version}:docs/production.md")
-        return blocks(heading, run(*show).decode())
+        return blocks(heading, self.page(version, "production.md"))
+
+    def page(self, version, name):
+        origin = self.folder / "origin"
+        return run("git", "-C", origin, "show", f"{version}:docs/operators/{name}").decode()
 
     def type(self, machine, lines, *, typed=None):
         said = ""
@@ -229,11 +233,11 @@ def test_a_school_from_empty_machines_through_its_disasters(school):
     check_doctor(school)
 
 
-def check_doctor(school):
+def check_doctor(school, students=3):
     [[_, line]] = blocks("4. Check and monitor")
     said = school.first.try_(line).said
     assert "ok   peers: all 3 answer" in said
-    assert re.search(r"ok   newest backup: \S+ holds 1 classroom, 3 students", said)
+    assert re.search(rf"ok   newest backup: \S+ holds 1 classroom, {students} students", said)
     # The tests' machine may be slow or full, and nobody trusts the tests' certificate.
     assert set(re.findall(r"^FIX +(\w+)", said, re.M)) <= {"disk", "open", "clocks"}, said
 
@@ -256,84 +260,88 @@ def renew_while_running(school):
     assert first.run("systemctl show gaia-web -p MainPID") == process
 
 
-def wait_until_a_backup_is_possible(machine):
-    """Older releases refuse a second backup within the same second."""
-    machine.wait_for("! systemctl show gaia-backup -p SubState | grep -x SubState=start")
-    machine.wait_for(f"! ls {BACKUPS}/gaia-$(date -u +%Y%m%dT%H%M%S)Z.backup")
-
-
-def upgrade_with_a_roll_back(school, url, *, early_init=False):
+def work_through_a_night(school):
+    """Runs the release's line for cron on a changed export, and then the backup's unit."""
     first = school.first
+    [line] = re.findall(r"^30 4 \* \* \* gaia (.*)", school.page(RELEASE, "rosters.md"), re.M)
+    new = f"s-{uuid.uuid4().hex[:8]}"
+    first.run(f"echo {new},student,New,Student,,, >> export/users.csv")
+    first.run(f"echo 5b,{new},student >> export/enrollments.csv")
+    first.run("rm -f /srv/export.zip; python3 -m zipfile -c /srv/export.zip export/*.csv")
+    first.run(f"runuser -u gaia -- {line}")
+    assert new in first.run(f"/opt/gaia/bin/gaia classrooms show 5b {OWN}")
+    first.wait_for("systemctl show gaia-backup -p ActiveState | grep =inactive")
+    older = first.run(f"ls {BACKUPS}/*.backup")
+    first.run("systemctl restart gaia-backup")
+    wait_for_backup_after(first, older)
+    school.assert_works()
+
+
+def test_the_last_release_is_upgraded_with_a_roll_back_and_its_nightly_jobs_go_on(school):
+    first = school.first
+    school.begin(RELEASE)
+    school.follow("2. Create the cluster", "3. Set up the first class", version=RELEASE)
     prepare, replace, _ = blocks("Replace the peers")
-    wait_until_a_backup_is_possible(first)
     school.type(first, prepare)
     old = school.status()
     school.words["N"] = str(old["featureLevel"])
     school.one_after_another(replace, first)
     assert school.status()["softwareVersion"] == __version__
-    if early_init:
-        first.run("gaia init")
-    school.assert_works(url)
+    work_through_a_night(school)
 
-    for heading in ("Roll back", *["After gaia init"] * early_init):
-        school.one_after_another(*blocks(heading), first)
-    assert school.status()["softwareVersion"] == old["softwareVersion"]
-    wait_until_a_backup_is_possible(first)
-    first.run("systemctl restart gaia-backup gaia-web")
-    if school.words["COMMIT"] == "0.2.0":  # it has no HTTP API
-        first.wait_for(f"python3 -c 'import urllib.request as web; web.urlopen(\"{url}\")'")
-    else:
-        school.assert_works(url)
+    school.one_after_another(*blocks("Roll back"), first)
+    assert school.status()["softwareVersion"] == old["softwareVersion"] == RELEASE
+    work_through_a_night(school)
 
     school.one_after_another(replace)
     for lines in blocks("Finish"):
         school.one_after_another(lines)
     assert school.status()["featureLevel"] > old["featureLevel"]
-    school.assert_works(url)
+    work_through_a_night(school)
     for each in school.machines:
         assert each.run("find /etc -name 'gaia*.new' -o -path '/etc/gaia/*.new'") == ""
         assert "nothing was changed" in each.run("gaia init")
+    check_doctor(school, students=6)
 
 
-def upgrade_from_0_3_0(school):
-    school.begin("0.3.0")
-    school.follow("2. Create the cluster", "3. Set up the first class", version="0.3.0")
-    upgrade_with_a_roll_back(school, f"https://{NAME}", early_init=True)
-
-    assert school.first.try_(f"grep -r 'PRIVATE KEY' {BACKUPS}").code == 0
-    assert Done(0, school.first.run("gaia init", typed="y")).key
-    assert school.first.try_(f"grep -rE 'PRIVATE KEY|Berg|s-1' {BACKUPS}").code == 1
-    assert_secrets_are_apart(school.first)
-
-
-def upgrade_from_0_2_0(school):
-    first = school.first
-    school.begin("0.2.0")
-    copy, start = school.printed("0.2.0", "2. Start")
+@pytest.mark.long
+def test_an_open_cluster_of_the_last_release_goes_on_once_it_says_so(school):
+    first, gaia = school.first, "/opt/gaia/bin/gaia"
+    school.begin(RELEASE)
+    peers = "".join(f'{each.name} = "{each.host}:50151"\n' for each in school.machines)
+    cluster = ",".join(f"{each.host}:50051" for each in school.machines)
     for each in school.machines:
-        school.type(each, [*copy, f"sed -i s/10.0.0.11/{each.host}/ /etc/gaia/peer.toml"])
-        if each is not first:
-            line = f'join_token = "{school.words["TOKEN"]}"'
-            each.run(f"sed -i 's/^secure.*/{line}/' /etc/gaia/peer.toml")
-        school.type(each, start[1:-1])  # the image has no sysctl
-        if each is first:
-            first.wait_for(start[-1])
-            school.type(first, start[-1:])
-    as_operator = "export PATH=$PATH:/opt/gaia/bin GAIA_CREDENTIALS=/var/lib/gaia/operator.json;"
-    pages, timer = school.printed("0.2.0", "3. Check")[1], school.printed("0.2.0", "5. Back up")[0]
-    add = (
-        "gaia classrooms add 5b --teacher kim --student s-1",
-        "gaia access add kim --role teacher --link",
+        options = (
+            f'node_id = "{each.name}"\nlisten = "{each.host}:50051"\ndata_dir = "/var/lib/gaia"\n'
+            f'peer_listen = "{each.host}:50151"\n[peers]\n{peers}'
+        )
+        each.run(f"cp deploy/systemd/gaia{{,-web}}.service {UNITS}; mkdir /etc/gaia")
+        each.run("systemd-sysusers $PWD/deploy/systemd/gaia.sysusers.conf")
+        each.run(f"echo {shlex.quote(options)} > /etc/gaia/peer.toml")
+        each.run("printf 'GAIA_%s=true\\n' BOOTSTRAP INSECURE > /run/gaia-first-start.env")
+        each.run("systemctl daemon-reload; systemctl start gaia; rm -f /run/gaia-first-start.env")
+    web = f"GAIA_CLUSTER={cluster}\nWEB_OPTIONS=--listen {first.host}:8080"
+    first.run(f"echo {shlex.quote(web)} > /etc/gaia/web.env; systemctl start gaia-web")
+    wait = f"{gaia} status --wait 120 --cluster {cluster}"
+    first.run(f"{wait}; {gaia} classrooms add 5b --student s-1 --cluster {cluster}")
+    first.wait_for("ls /var/lib/gaia-web/tokens.json")
+    token = json.loads(first.run("cat /var/lib/gaia-web/tokens.json"))["operator"]
+
+    school.words["N"] = "32"
+    _, replace, _ = blocks("Replace the peers")
+    say_so = (
+        "sed -i '1i insecure = true' /etc/gaia/peer.toml",
+        "[ ! -e /etc/gaia/web.env ] || sed -i 's/^WEB_OPTIONS=/&--insecure /' /etc/gaia/web.env",
     )
-    school.type(first, [f"{as_operator} {line}" for line in (*pages, *timer, *add)])
-    upgrade_with_a_roll_back(school, "http://127.0.0.1:8080")
-
-    school.type(first, [f"gaia init --backups {BACKUPS} --encrypt"])
-    school.replace_disks(TODAY, first)
-    school.follow("Replace the first machine")
-    school.assert_works("http://127.0.0.1:8080")
-
-
-@pytest.mark.parametrize("upgrade", few([upgrade_from_0_3_0, upgrade_from_0_2_0], 1))
-def test_an_upgrade_with_a_roll_back(school, upgrade):
-    upgrade(school)
+    first.try_("\n".join(replace))
+    for unit in ("gaia", "gaia-web"):
+        first.wait_for(f"systemctl is-failed {unit}; journalctl -u {unit} | grep -e --insecure")
+    school.type(first, [*say_so, "systemctl restart gaia gaia-web", wait])
+    for each in school.machines[1:]:
+        school.type(each, [*say_so, *replace, wait])
+    for each in school.machines:
+        school.type(each, [*blocks("Finish")[0], wait])
+    status = f"{gaia} call ClusterService/GetStatus --cluster {cluster}"
+    first.wait_for(f"{status} | grep '\"featureLevel\": {FEATURE_LEVEL}'")
+    ask = shlex.join(("python3", "-c", ROSTER, f"http://{first.host}:8080", token))
+    school.machines[1].wait_for(f"{ask} | grep s-1")
