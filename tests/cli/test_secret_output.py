@@ -54,6 +54,11 @@ def test_a_public_file_becomes_private(redirected, line):
     assert "gaia_" in text or "gaia-join" in text
 
 
+def test_the_output_of_init_becomes_private(redirected):
+    """It has the recovery key, the join token and teachers' links."""
+    assert redirected("init --root {folder}")[1] == 0o600
+
+
 def test_a_group_keeps_its_access_and_other_output_its_mode(redirected):
     assert redirected("access show {file} --token", 0o640)[:2] == (0, 0o640)
     assert redirected("access add web --role reader --to {folder}")[:2] == (0, 0o644)
