@@ -21,6 +21,7 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
+from gaia_grpc.cli.schools.same_people import advising_same_people
 from gaia_grpc.cli.secure.handing_over import PAGES
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, FailedPreconditionError
@@ -61,6 +62,12 @@ def add(
         str,
         typer.Option("--expires", metavar="TIME", help="How long the registration URL is valid."),
     ] = "24h",
+    same_people: Annotated[
+        bool,
+        typer.Option(
+            "--same-people", help="Give the LMS the classrooms that have its prefix already."
+        ),
+    ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Print a single-use registration URL for the administrator of an LMS."""
@@ -71,12 +78,14 @@ def add(
         lms_id=name,
         secret_sha256=hashlib.sha256(secret.encode()).digest(),
         lifetime=parse_duration("--expires", expires),
+        same_people=same_people,
     )
 
     async def run() -> None:
         async with connect(cluster) as client:
-            lacking = await _doors_to_widen(client, f"{name}:", doors or [])
-            await client.call(lambda peer: peer.access.InviteLms, request)
+            lacking = await _doors_to_widen(client, f"{name}:", doors or [], same_people)
+            with advising_same_people("NAME_TAKEN"):
+                await client.call(lambda peer: peer.access.InviteLms, request)
             for door in lacking:
                 await _widen(client, door, f"{name}:")
 
@@ -121,7 +130,7 @@ def remove(name: NameArgument, cluster: ClusterOption = DEFAULT_CLUSTER) -> None
 
 
 async def _doors_to_widen(
-    client: Client, prefix: str, named: list[str]
+    client: Client, prefix: str, named: list[str], same_people: bool
 ) -> list[access_pb2.Principal]:
     """Returns the doors that must get the prefix. Raises `ConfigError` if that is not clear."""
     try:
@@ -139,10 +148,12 @@ async def _doors_to_widen(
         raise ConfigError(f"--door: {unknown[0]!r} is not one of {', '.join(names)}")
     if any(prefix in each.id_prefixes for each in doors):
         doors = [each for each in doors if each.principal_id in named]
-    elif any(each.classroom_id.startswith(prefix) for each in await list_all_classrooms(client)):
+    elif not same_people and any(
+        each.classroom_id.startswith(prefix) for each in await list_all_classrooms(client)
+    ):
         raise ConfigError(
             f"there are classrooms whose ids begin with {prefix}, and the LMS could change them: "
-            "choose another name, or give the door this prefix with `gaia access set`"
+            "choose another name, or confirm that its ids mean the same people with --same-people"
         )
     elif named:
         doors = [each for each in doors if each.principal_id in named]

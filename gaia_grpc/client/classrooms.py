@@ -27,10 +27,15 @@ class ClassroomsApi:
         name: str = "",
         teacher_ids: Sequence[str] = (),
         student_ids: Sequence[str] = (),
+        same_people: bool = False,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> classroom_pb2.PutClassroomResponse:
-        """Creates a classroom, or replaces it with all its members."""
+        """Creates a classroom, or replaces it with all its members.
+
+        Raises `FailedPreconditionError` (IDS_SHARED) if its school would get the id of another
+        school's teacher or student, unless they are the `same_people`.
+        """
         return await self._connection.call(
             lambda peer: peer.classrooms.PutClassroom,
             classroom_pb2.PutClassroomRequest(
@@ -38,6 +43,7 @@ class ClassroomsApi:
                 name=name,
                 teacher_ids=teacher_ids,
                 student_ids=student_ids,
+                same_people=same_people,
                 request_id=request_id,
             ),
             timeout=timeout,
@@ -51,12 +57,13 @@ class ClassroomsApi:
         add_student_ids: Sequence[str] = (),
         remove_teacher_ids: Sequence[str] = (),
         remove_student_ids: Sequence[str] = (),
+        same_people: bool = False,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> classroom_pb2.ChangeClassroomResponse:
         """Adds and removes members of a classroom; all others stay.
 
-        A classroom that does not exist yet is created.
+        A classroom that does not exist yet is created. `same_people` is as for `put`.
         """
         return await self._connection.call(
             lambda peer: peer.classrooms.ChangeClassroom,
@@ -66,6 +73,7 @@ class ClassroomsApi:
                 add_student_ids=add_student_ids,
                 remove_teacher_ids=remove_teacher_ids,
                 remove_student_ids=remove_student_ids,
+                same_people=same_people,
                 request_id=request_id,
             ),
             timeout=timeout,
@@ -174,9 +182,17 @@ class ClassroomsApi:
             timeout=timeout,
         )
 
-    async def export_student_data(self, student_id: str) -> student_data_pb2.StudentData:
-        """Reads all data of one student from the replicated state, in as many calls as it takes."""
-        request = classroom_pb2.ExportStudentDataRequest(student_id=student_id)
+    async def export_student_data(
+        self, student_id: str, *, same_people: bool = False
+    ) -> student_data_pb2.StudentData:
+        """Reads all data of one student from the replicated state, in as many calls as it takes.
+
+        Raises `FailedPreconditionError` (IDS_SHARED) if the client has no school and several
+        schools have this id, unless their students are the `same_people`.
+        """
+        request = classroom_pb2.ExportStudentDataRequest(
+            student_id=student_id, same_people=same_people
+        )
         data = student_data_pb2.StudentData()
         while True:
             page = await self._connection.call(
@@ -188,16 +204,24 @@ class ClassroomsApi:
             request.page_token = page.next_page_token
 
     async def delete_student_data(
-        self, student_id: str, *, request_id: str = "", timeout: Seconds | None = None
+        self,
+        student_id: str,
+        *,
+        same_people: bool = False,
+        request_id: str = "",
+        timeout: Seconds | None = None,
     ) -> classroom_pb2.DeleteStudentDataResponse:
         """Deletes all data of one student from the replicated state. It can't be undone.
 
         The disks still have it until every peer has a snapshot at or after `compact_through_index`
-        of the answer. `gaia classrooms forget-student` does that too.
+        of the answer. `gaia classrooms forget-student` does that too. `same_people` is as for
+        `export_student_data`.
         """
         return await self._connection.call(
             lambda peer: peer.classrooms.DeleteStudentData,
-            classroom_pb2.DeleteStudentDataRequest(student_id=student_id, request_id=request_id),
+            classroom_pb2.DeleteStudentDataRequest(
+                student_id=student_id, same_people=same_people, request_id=request_id
+            ),
             timeout=timeout,
         )
 

@@ -82,6 +82,18 @@ def teachers():
     return log
 
 
+def people_of_two_schools():
+    log, same = School().secure(), {"same_people": True}
+    for school in ("oak", "elm"):
+        log.do(put_school={"school_id": school})
+        room = {"classroom_id": f"lms:{school}", **same}
+        log.do(put_classroom=room | {"teacher_ids": ["kim"]}, school_id=school)
+        log.do(change_classroom=room | {"add_student_ids": ["ana"]})
+    log.do(delete_student_data={"student_id": "ana", **same})
+    log.do(invite_lms={"lms_id": "lms", "secret_sha256": digest("lms"), "lifetime_ms": 1, **same})
+    return log
+
+
 def requests_for_help():
     log = School()
     log.publish([("help", 1, log.now_ms)])
@@ -111,5 +123,6 @@ def led_set():
 
 EXAMPLES = (
     *(peers, waiting_claims, locks, signals, repeated_output, teachers, requests_for_help, led_set),
+    people_of_two_schools,
     *RARE_LOGS,
 )

@@ -66,11 +66,12 @@ def test_an_import_that_would_join_people_is_refused_until_it_is_confirmed():
 
 def test_single_changes_report_shared_ids_also_when_repeated():
     log = with_oak()
-    put = {"put_classroom": room("elm-5b", "7 8", "18"), "school_id": "elm", "request_id": "r"}
+    roster = room("elm-5b", "7 8", "18") | {"same_people": True}
+    put = {"put_classroom": roster, "school_id": "elm", "request_id": "r"}
     for _ in range(2):
         assert (log.do(**put).shared.teacher_ids, log.do(**put).shared.student_ids) == (["7"], [])
     change = {"classroom_id": "elm-5b", "add_student_ids": ["17"], "remove_teacher_ids": ["7"]}
-    shared = log.do(change_classroom=change).shared
+    shared = log.do(change_classroom=change | {"same_people": True}).shared
     assert (shared.teacher_ids, shared.student_ids) == ([], ["17"])
     assert not log.do(put_classroom=room("club")).HasField("shared")
 
@@ -96,7 +97,7 @@ def test_the_plan_and_apply_refuse_the_same_imports():
             for name in names
         }
         rooms = {each.classroom_id: each for each in rooms_of(log)}
-        target = Target(rooms, LIMITS, True, school, {"oak", "elm"} - {school})
+        target = Target(rooms, LIMITS, school, {"oak", "elm"} - {school})
         plan = make_plan(Export(rosters), target, Policy())
         changes = [each.after for each in plan.changes]
         result = log.apply_fields(**imports(school, *changes))

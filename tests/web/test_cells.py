@@ -47,7 +47,11 @@ async def test_a_teacher_has_classes_in_two_cells(
             await cell.schools.put(school)
             async with cluster.client(school=school) as client:
                 await client.classrooms.put(
-                    room, name=f"<i>{room}", teacher_ids=["kim"], student_ids=[student]
+                    room,
+                    name=f"<i>{room}",
+                    teacher_ids=["kim"],
+                    student_ids=[student],
+                    same_people=True,
                 )
                 await raise_alert(client, student, room)
         await cells.old.schools.close("left")

@@ -121,19 +121,28 @@ def move(
     to: To,
     cells: CellsOption = None,
     same_people: SameOption = False,
+    leave_unmarked: Annotated[
+        bool,
+        typer.Option(
+            "--leave-unmarked", help="Move although answers have no mark; they never get one."
+        ),
+    ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
     """Move a school with its rosters, questions and results from this cell to another one.
 
-    History, alerts and tasks stay here. If the command is interrupted, run it again.
+    History, alerts, answers and tasks stay here. If the command is interrupted, run it again.
     """
     from gaia_grpc.cli.schools.cells import check_target, door_to, doors_in, doors_known_to
 
     async def work(client: Client) -> int:
         await check_target(client, to)
         doors = doors_in(cells) if cells else await doors_known_to(client)
-        return await move_school(client, school, to, door_to(doors, to), same_people=same_people)
+        door = door_to(doors, to)
+        return await move_school(
+            client, school, to, door, same_people=same_people, leave_unmarked=leave_unmarked
+        )
 
     count = _run(cluster, work)
     if json_output:

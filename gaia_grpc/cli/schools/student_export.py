@@ -21,6 +21,8 @@ from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, run_async
 from gaia_grpc.cli.output import moment_text, print_note
 from gaia_grpc.cli.school_option import SCHOOL
+from gaia_grpc.cli.schools.roster_import import SameOption
+from gaia_grpc.cli.schools.same_people import advising_same_people
 from gaia_grpc.cli.schools.student_id import prefix_hint
 from gaia_grpc.cli.schools.student_page import page_of
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, UnavailableError
@@ -38,17 +40,20 @@ def export_student(
             "--output", metavar="FILE", help="Write to this new file, which only you can read."
         ),
     ] = None,
+    same_people: SameOption = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Print all data of a student, for example at a parent's request.
 
     With --school, it leaves out the records and calls of other schools. If that school's ids have a
-    prefix, give the whole id, such as elm:17.
+    prefix, give the whole id, such as elm:17. An id that several schools have needs --school or
+    --same-people.
 
     In a secure cluster this includes who has read it. Exits with 1 if a peer does not answer.
     """
     hint = prefix_hint(cluster, student)
-    data, events, silent, owners = run_async(_read(cluster, student))
+    with advising_same_people():
+        data, events, silent, owners = run_async(_read(cluster, student, same_people))
     is_in_other_roster = data.id_is_shared
     if school_id := SCHOOL.get():
         events, data.id_is_shared = _of_school(events, school_id, owners, data.id_is_shared)
@@ -69,15 +74,13 @@ def export_student(
         print_note(f"warning: {hint}, whose records are not in this export")
     elif is_empty:
         print_note(f"the cluster has no records of {student}; ids are case-sensitive")
-    if data.id_is_shared and not (hint and is_empty):
+    if school_id and data.id_is_shared and not (hint and is_empty):
         print_note(f"warning: {_shared_text(student, is_in_other_roster)}")
     if silent:
         raise UnavailableError(f"the audit log is not complete: no answer from {', '.join(silent)}")
 
 
 def _shared_text(student: str, is_in_other_roster: bool) -> str:
-    if not SCHOOL.get():
-        return f"several schools have a student {student}; --school exports one"
     if is_in_other_roster:
         return (
             f"another school has a student {student} too, so this has only the records and calls "
@@ -103,14 +106,14 @@ def _of_school(
 
 
 async def _read(
-    cluster: str, student: str
+    cluster: str, student: str, same_people: bool
 ) -> tuple[StudentData, list[AuditEvent], list[str], dict[str, str]]:
     """Returns the data, the calls that concerned the student, and the peers that are silent.
 
     With `--school`, the last item has the school of each classroom, by its target in an event.
     """
     async with connect(cluster) as client:
-        data = await client.classrooms.export_student_data(student)
+        data = await client.classrooms.export_student_data(student, same_people=same_people)
         rooms = await list_all_classrooms(client) if SCHOOL.get() else []
     owners = {f"classroom:{each.classroom_id}": each.school_id for each in rooms}
     request = access_pb2.ListAuditEventsRequest(

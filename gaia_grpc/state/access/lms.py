@@ -1,6 +1,9 @@
 """Each LMS that registers itself: its one-time address, and then what it has said of itself.
 
 The web processes store nothing, so they find it here. A record is only replaced as a whole.
+
+A name stays with its issuer while classrooms have its prefix, also after a removal. Another system
+has other people under the same ids, and they would get these classes.
 """
 
 from __future__ import annotations
@@ -14,7 +17,7 @@ from gaia.command.v1 import access_record_pb2, command_pb2, query_pb2
 
 from gaia_grpc.state.access.invitations import check_digest, check_time_known
 from gaia_grpc.state.base import page_tokens, refusal
-from gaia_grpc.state.base.commands import MEMORY_LEVEL
+from gaia_grpc.state.base.commands import MEMORY_LEVEL, ONE_PERSON_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.base.timestamps import timestamp
@@ -33,12 +36,17 @@ class Lms:
 
 
 class LmsTable:
-    """`check_secure` refuses the calls of an open cluster."""
+    """`check_secure` refuses the calls of an open cluster; `has_prefix` looks at classrooms."""
 
-    def __init__(self, context: Context, check_secure: Callable[[], None]) -> None:
+    def __init__(
+        self, context: Context, check_secure: Callable[[], None], has_prefix: Callable[[str], bool]
+    ) -> None:
         self._context = context
         self._check_secure = check_secure
+        self._has_prefix = has_prefix
         self._records: dict[str, Lms] = {}
+        self._removed: dict[str, str] = {}
+        """The issuers of removed registrations, by name."""
         self.commands: Mapping[str, CommandHandler] = {
             "invite_lms": self.invite,
             "register_lms": self.register,
@@ -66,8 +74,19 @@ class LmsTable:
                 f"there are {MAX_LMS} LMSs already; remove one first",
                 retry=self._context.feature_level < MEMORY_LEVEL,
             )
+        known = self._records.get(body.lms_id, Lms())
+        if self._context.feature_level >= ONE_PERSON_LEVEL and known.registration is None:
+            if body.same_people:
+                self._removed.pop(body.lms_id, None)
+            elif self._has_courses(body.lms_id) and body.lms_id not in self._removed:
+                raise refusal.refused(
+                    refusal.ALREADY_EXISTS,
+                    "NAME_TAKEN",
+                    f"there are classrooms whose ids begin with {body.lms_id}:, and the LMS would "
+                    "get them. Choose another name, or confirm that its ids mean the same people",
+                )
         self._records[body.lms_id] = replace(
-            self._records.get(body.lms_id, Lms()),
+            known,
             secret_sha256=body.secret_sha256,
             expire_ms=self._context.now_ms + body.lifetime_ms,
         )
@@ -82,12 +101,14 @@ class LmsTable:
         given = access_pb2.LmsRegistration()
         given.CopyFrom(body.registration)
         given.DiscardUnknownFields()  # no rule has bounded them
-        # Another system has other people under the same ids, and they would get these classes.
-        if known.registration is not None and known.registration.issuer != given.issuer:
+        owner = known.registration.issuer if known.registration is not None else None
+        if owner is None:
+            owner = self._removed_issuer(body.lms_id) or given.issuer
+        if owner != given.issuer:
             raise refusal.refused(
                 refusal.ALREADY_EXISTS,
                 "NAME_TAKEN",
-                f"{body.lms_id} is the name of the LMS {known.registration.issuer}",
+                f"{body.lms_id} is the name of the LMS {owner}",
             )
         # A launch names only these two.
         for lms_id, other in sorted(self._records.items()):
@@ -103,12 +124,17 @@ class LmsTable:
                     f"{lms_id} has this issuer and client_id already",
                 )
         self._records[body.lms_id] = Lms(given, now_ms)
+        self._removed.pop(body.lms_id, None)
         return command_pb2.CommandResult(done=command_pb2.Done())
 
     def delete(self, body: command_pb2.DeleteLms) -> command_pb2.CommandResult:
         self._check_secure()
-        if self._records.pop(body.lms_id, None) is None:
+        known = self._records.pop(body.lms_id, None)
+        if known is None:
             raise refusal.not_found("lms", body.lms_id)
+        if self._context.feature_level >= ONE_PERSON_LEVEL and known.registration is not None:
+            removed = self._removed | {body.lms_id: known.registration.issuer}
+            self._removed = {name: removed[name] for name in removed if self._has_courses(name)}
         return command_pb2.CommandResult(done=command_pb2.Done())
 
     def list_page(self, body: access_pb2.ListLmsRequest, now_ms: int) -> query_pb2.QueryResult:
@@ -129,8 +155,15 @@ class LmsTable:
                     registration=known.registration,
                     register_time=timestamp(known.register_ms) if known.register_ms else None,
                     address_expire_time=timestamp(known.expire_ms) if is_open else None,
+                    removed_issuer=self._removed_issuer(lms_id),
                 )
         return query_pb2.QueryResult(list_lms=answer)
+
+    def _has_courses(self, lms_id: str) -> bool:
+        return self._has_prefix(f"{lms_id}:")
+
+    def _removed_issuer(self, lms_id: str) -> str:
+        return self._removed.get(lms_id, "") if self._has_courses(lms_id) else ""
 
     def _is_open(self, known: Lms, now_ms: int) -> bool:
         return known.expire_ms > now_ms + self._context.calendar.token_lag_ms
@@ -138,7 +171,8 @@ class LmsTable:
     # --- snapshots
 
     def _freeze(self) -> Iterator[bytes]:
-        kept = sorted(self._records.items())
+        removed = dict(self._removed)
+        kept = sorted((dict.fromkeys(removed, Lms()) | self._records).items())
         return (
             access_record_pb2.LmsRecord(
                 lms_id=lms_id,
@@ -146,12 +180,17 @@ class LmsTable:
                 register_ms=each.register_ms,
                 secret_sha256=each.secret_sha256,
                 expire_ms=each.expire_ms,
+                removed_issuer=removed.get(lms_id, ""),
             ).SerializeToString(deterministic=True)
             for lms_id, each in kept
         )
 
     def _load(self, data: bytes) -> None:
         stored = access_record_pb2.LmsRecord.FromString(data)
+        if stored.removed_issuer:
+            self._removed[stored.lms_id] = stored.removed_issuer
+            if not stored.secret_sha256:
+                return
         self._records[stored.lms_id] = Lms(
             stored.registration if stored.HasField("registration") else None,
             stored.register_ms,

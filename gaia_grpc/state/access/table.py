@@ -76,7 +76,7 @@ class AccessTable:
         """SHA-256 of a token -> number of its credential."""
         self._sign_ins = SignIns()
         self._invitations = Invitations(context, self._check_secure)
-        self._lms = LmsTable(context, self._check_secure)
+        self._lms = LmsTable(context, self._check_secure, classrooms.has_prefix)
         self.commands: Mapping[str, CommandHandler] = {
             "put_principal": self.put,
             "delete_principal": self.delete,

@@ -17,7 +17,13 @@ from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
 from gaia_grpc.common.ids import name_first
 from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import page_tokens, refusal, topics
-from gaia_grpc.state.base.commands import LEAVING_LEVEL, LMS_LEVEL, ROSTERS_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import (
+    LEAVING_LEVEL,
+    LMS_LEVEL,
+    ONE_PERSON_LEVEL,
+    ROSTERS_LEVEL,
+    SHARES_LEVEL,
+)
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.schools.addresses import Addresses
@@ -105,6 +111,11 @@ class ClassroomTable:
         known = self._records.get(classroom_id)
         return "" if known is None else known.school_id
 
+    def has_prefix(self, prefix: str) -> bool:
+        """Returns whether the id of any classroom begins with this text."""
+        place = bisect_left(self._ids, prefix)
+        return place < len(self._ids) and self._ids[place].startswith(prefix)
+
     def is_foreign(self, classroom_id: str, school_id: str) -> bool:
         """Returns whether a call that names a school must keep out of a classroom."""
         owner = self.school_of(classroom_id)
@@ -164,7 +175,7 @@ class ClassroomTable:
 
     def put(self, body: command_pb2.PutClassroom) -> command_pb2.CommandResult:
         """Creates a classroom, or replaces it as a whole."""
-        return self._put(record_of(body))
+        return self._put(record_of(body), body.same_people)
 
     def change(self, body: command_pb2.ChangeClassroom) -> command_pb2.CommandResult:
         """Adds and removes members; all others stay."""
@@ -184,7 +195,7 @@ class ClassroomTable:
         )
         if self._context.feature_level >= LEAVING_LEVEL:
             record = replace(record, members_url=body.members_url)
-        result = self._put(record)
+        result = self._put(record, body.same_people)
         has_groups = body.student_groups or body.limit_teachers or body.unlimit_teacher_ids
         if has_groups and self._context.feature_level >= LMS_LEVEL:
             of_students = _entries(body.student_groups, students)
@@ -194,12 +205,14 @@ class ClassroomTable:
                 return self._result(self._records[body.classroom_id])
         return result
 
-    def _put(self, record: Classroom) -> command_pb2.CommandResult:
+    def _put(self, record: Classroom, same_people: bool) -> command_pb2.CommandResult:
         """Stores a classroom if it differs and there is room."""
         known = self._records.get(record.classroom_id)
         record = self._successor(known, record)
         if record is known:
             return self._result(record)
+        if self._context.feature_level >= ONE_PERSON_LEVEL and not same_people:
+            self._check_apart({record.classroom_id: record}, with_adopted=True)
         settings = self._context.settings
         if known is None and len(self._ids) >= settings.integer("classroom.max_classrooms"):
             raise refusal.full(
@@ -246,7 +259,7 @@ class ClassroomTable:
             changes[record.classroom_id] = None if item.delete else record
         self._check_room(changes)
         if keeps_apart and not body.same_people:
-            self._check_apart(changes)
+            self._check_apart(changes, with_adopted=False)
         if keeps_apart and context.school_id and body.HasField("prefixed_ids"):
             self._schools.set_prefixed(context.school_id, body.prefixed_ids)
         deleted = {}
@@ -264,12 +277,15 @@ class ClassroomTable:
             self._touch(classroom_id)
         return deleted
 
-    def _check_apart(self, changes: Mapping[str, Classroom | None]) -> None:
-        """Raises `Refused` if a school would get a person whom another school has."""
+    def _check_apart(self, changes: Mapping[str, Classroom | None], *, with_adopted: bool) -> None:
+        """Raises `Refused` if a school would get a person whom another school has.
+
+        `with_adopted` also counts the members of a classroom that had no school so far.
+        """
         joined = [
             f"{role} {person_id} ({other})"
             for role in self._indexes
-            for person_id, other in self._newly_shared(role, changes)
+            for person_id, other in self._newly_shared(role, changes, with_adopted)
         ]
         if joined:
             raise refusal.refused(
@@ -282,13 +298,15 @@ class ClassroomTable:
             )
 
     def _newly_shared(
-        self, role: str, changes: Mapping[str, Classroom | None]
+        self, role: str, changes: Mapping[str, Classroom | None], with_adopted: bool
     ) -> Iterator[tuple[str, str]]:
         """Yields each person whom a school would get, with another school that has the person."""
         gained: dict[str, set[str]] = {}
         for record in changes.values():
             if record is not None and record.school_id:
                 known = self._records.get(record.classroom_id)
+                if with_adopted and known is not None and not known.school_id:
+                    known = None
                 added = set(record.ids_of(role)).difference(known.ids_of(role) if known else ())
                 gained.setdefault(record.school_id, set()).update(added)
         # An import may have 200,000 members. Nearly all are new to the cell, or known to their
@@ -309,7 +327,8 @@ class ClassroomTable:
                 known = self._records[classroom_id]
                 after = changes.get(classroom_id, known)
                 # A classroom that a school takes over brings its members: that joins nobody anew.
-                had.add((after or known).school_id)
+                if known.school_id or not with_adopted:
+                    had.add((after or known).school_id)
                 if after is not None and _holds(after.ids_of(role), person_id):
                     has.add(after.school_id)
             new = gaining - had

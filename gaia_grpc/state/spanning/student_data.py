@@ -33,6 +33,7 @@ from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.requests.table import RequestTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
+from gaia_grpc.state.spanning.student_schools import StudentSchools
 
 NO_QUERIES: Final[Mapping[str, QueryHandler]] = {}
 LATE_MS: Final = 86_400_000
@@ -61,6 +62,7 @@ class StudentDataTable:
         self._lessons = lessons
         self._answers = answers
         self._histories = histories
+        self._schools = StudentSchools(context, classrooms, lessons, answers)
         self.last_index = 0
         """Index of the last deletion; 0 if there was none."""
         self.late_index = 0
@@ -82,12 +84,17 @@ class StudentDataTable:
             ),
         }
         """The commands with text by or about a student, and whether that student may be gone."""
-        self.commands: Mapping[str, CommandHandler] = {"delete_student_data": self.delete}
+        self.commands: Mapping[str, CommandHandler] = {"delete_student_data": self._delete_one}
         self.queries = NO_QUERIES
         self.parts: Sequence[Part] = (Section("deletions", self._freeze, self._load),)
 
     def settings_changed(self) -> None:
         """No state here depends on settings."""
+
+    def _delete_one(self, body: command_pb2.DeleteStudentData) -> command_pb2.CommandResult:
+        if not body.same_people:
+            self._schools.check_one(body.student_id)
+        return self.delete(body)
 
     def delete(self, body: command_pb2.DeleteStudentData) -> command_pb2.CommandResult:
         """Deletes a student, even one without records: the log may still hold metrics."""

@@ -155,7 +155,7 @@ def _checked_issuer(offer: Json, url: str, lms: access_pb2.Lms) -> str:
     for name in _ENDPOINTS:
         if not is_safe_url(text_in(offer, name)):
             raise RefusalError("setup", f"the LMS names no {name} with https")
-    issuer, known = text_in(offer, "issuer"), lms.registration.issuer
+    issuer, known = text_in(offer, "issuer"), lms.registration.issuer or lms.removed_issuer
     if not issuer:
         raise RefusalError("setup", "the LMS names no issuer")
     if known not in ("", issuer):

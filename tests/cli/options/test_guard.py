@@ -39,6 +39,7 @@ ELSEWHERE = {
     "peers invite --end": "e2e/test_joining.py::test_8_and_9_a_wrong_join_token_lets_nobody_in",
     "schools move --cells": "cli/test_schools.py::test_a_token_stays_in_its_secure_cell",
     "schools move --json": "cli/test_schools.py::test_an_operator_moves_a_school",
+    "schools move --leave-unmarked": "cli/test_schools.py::test_an_operator_moves_a_school",
     "schools move --same-people": "cli/test_schools.py::test_two_schools_count_their_people_from_1",
     "sets import --dry-run --json": (
         "cli/test_sets.py::test_a_set_goes_from_a_file_to_a_class_and_back"

@@ -58,10 +58,10 @@ class Schools(World):
         for school in ("elm", "oak"):
             await self.do("PutSchool", school_id=school)
             await self.do("PutBudget", budget={"account": school, "cap_micros": 5})
-            await self.of(school, "PutOwnClass", name=f"{school}-choir", teacher_id="7")
             room, own = f"{school}-5b", f"{school}-ana"
             members = {"teacher_ids": ["7", f"{school}-kim"], "student_ids": ["17", own]}
-            await self.of(school, "PutClassroom", classroom_id=room, **members)
+            await self.of(school, "PutClassroom", classroom_id=room, same_people=True, **members)
+            await self.of(school, "PutOwnClass", name=f"{school}-choir", teacher_id="7")
             seats = [{"place": 0, "student_id": "17"}, {"place": 1, "student_id": own}]
             await self.do("PutSeats", classroom_id=room, seats=seats)
         for _ in range(2):  # the first lesson becomes history

@@ -4,7 +4,7 @@ import pytest
 from gaia.access.v1.access_pb2 import ROLE_DOOR, ROLE_TEACHER, LmsRegistration
 
 from gaia_grpc.state.access.lms import MAX_LMS
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, LMS_LEVEL, MEMORY_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LMS_LEVEL, MEMORY_LEVEL, ONE_PERSON_LEVEL
 from tests.state.access.school import School, digest
 from tests.state.answers.sets import NUMBER, OPEN
 from tests.state.snapshot_checks import check_restored, restored, whole
@@ -13,8 +13,8 @@ from tests.state.test_schools_apart import publish
 HOUR_MS = 3_600_000
 
 
-def invite(log, name, secret=None):
-    address = {"lms_id": name, "secret_sha256": digest(secret or name)}
+def invite(log, name, secret=None, **more):
+    address = {"lms_id": name, "secret_sha256": digest(secret or name), **more}
     return log.apply_fields(invite_lms={**address, "lifetime_ms": HOUR_MS}).refusal.reason
 
 
@@ -56,6 +56,52 @@ def test_a_name_and_a_client_belong_to_one_lms():
     assert register(log, "a", issuer="other") == register(log, "b", issuer="a") == "NAME_TAKEN"
     assert listed(log) == {"a": "a", "b": ""}
     assert register(log, "a") == ""
+
+
+def with_removed_lms(level=FEATURE_LEVEL):
+    log = School(level=level).secure()
+    invite(log, "a")
+    register(log, "a", issuer="first")
+    for name in ("a:1", "ab:1"):
+        log.do(put_classroom={"classroom_id": name, "teacher_ids": ["a:7"]})
+    log.do(delete_lms={"lms_id": "a"})
+    return log
+
+
+def test_the_classrooms_of_a_removed_lms_go_only_to_its_issuer():
+    log = with_removed_lms()
+    for _ in range(2):  # the second time, only an address was removed
+        log.machine = restored(whole(log.machine))
+        assert (listed(log), invite(log, "a")) == ({}, "")
+        log.machine = restored(whole(log.machine))
+        assert log.ask(list_lms={}).list_lms.systems[0].removed_issuer == "first"
+        assert register(log, "a", issuer="second") == "NAME_TAKEN"
+        log.do(delete_lms={"lms_id": "a"})
+    invite(log, "a")
+    assert register(log, "a", issuer="first") == ""
+    assert not log.ask(list_lms={}).list_lms.systems[0].removed_issuer
+    check_restored(log.entries, len(log.entries) - 3)
+
+
+def test_a_name_is_free_after_its_last_classroom_or_with_a_confirmation():
+    log = with_removed_lms()
+    assert invite(log, "a", same_people=True) == register(log, "a", issuer="second") == ""
+    invite(log, "a", same_people=True)
+    assert register(log, "a", issuer="third") == "NAME_TAKEN"
+    log.do(delete_lms={"lms_id": "a"})
+    log.do(delete_classroom={"classroom_id": "a:1"})
+    assert invite(log, "a") == register(log, "a", issuer="third") == ""
+    log.do(delete_lms={"lms_id": "a"})
+    assert not log.stored("lms")
+
+
+def test_classrooms_of_an_unknown_issuer_need_a_confirmation():
+    log = with_removed_lms(ONE_PERSON_LEVEL - 1)
+    assert invite(log, "a") == register(log, "a", issuer="second") == ""
+    log.do(delete_lms={"lms_id": "a"})
+    log.do(raise_feature_level={"level": ONE_PERSON_LEVEL})
+    assert invite(log, "a") == "NAME_TAKEN"
+    assert invite(log, "a", same_people=True) == register(log, "a", issuer="second") == ""
 
 
 def test_a_door_registers_only_its_own_lms_and_a_narrow_one_reads_no_other():

@@ -156,7 +156,8 @@ def test_a_school_exports_and_deletes_only_those_apps_of_a_student_that_are_whol
     school = School().secure()
     for name in ("oak", "elm"):
         school.do(put_school={"school_id": name})
-        school.do(put_classroom={"classroom_id": name, "student_ids": ["17"]}, school_id=name)
+        roster = {"classroom_id": name, "student_ids": ["17"], "same_people": True}
+        school.do(put_classroom=roster, school_id=name)
     apps = {"own": ["oak"], "foreign": ["elm"], "mixed": ["elm", "oak"], "everywhere": []}
     for name, rooms in apps.items():
         school.add(name, APP, classroom_ids=rooms, all_classrooms=not rooms, student_id="17")

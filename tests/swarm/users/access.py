@@ -95,6 +95,7 @@ class Access(Names):
             "lms_id": self.one(("lms", "m")),
             "secret_sha256": digest(self.one("xy")),
             **life,
+            **self.options("lms", same_people=lambda: True),
         }
 
     def after_InviteLms(self, request, response):

@@ -14,7 +14,7 @@ class Classrooms(Names):
         }
 
     def PutClassroom(self):
-        return "PutClassroom", self.roster()
+        return "PutClassroom", self.roster() | self.options("put", same_people=lambda: True)
 
     def ChangeClassroom(self):
         def groups(member):
@@ -34,6 +34,7 @@ class Classrooms(Names):
                 limit_teachers=groups(self.teacher_id),
                 unlimit_teacher_ids=lambda: [self.teacher_id()],
                 members_url=lambda: "https://lms.invalid/m",
+                same_people=lambda: True,
             ),
         }
 
@@ -63,7 +64,8 @@ class Classrooms(Names):
         }
 
     def DeleteStudentData(self):
-        return "DeleteStudentData", {"student_id": self.student_id()}
+        flags = self.options("forget", same_people=lambda: True)
+        return "DeleteStudentData", {"student_id": self.student_id(), **flags}
 
     def EndLesson(self):
         return "EndLesson", {"classroom_id": self.classroom_id()}

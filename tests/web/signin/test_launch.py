@@ -20,6 +20,7 @@ from joserfc import jws
 from joserfc.jwk import RSAKey
 from playwright.async_api import expect
 
+from gaia_grpc.client import Client
 from gaia_grpc.rosters.plan import Policy
 from gaia_grpc.rosters.reader import read_export
 from gaia_grpc.rosters.writer import preview
@@ -350,6 +351,18 @@ async def test_nobody_is_removed_whose_entry_in_the_list_cannot_be_read(school):
     assert await members_of(school, "lms:odd") == ("odd t", "y z")
 
 
+async def test_a_teacher_launches_courses_that_belong_to_two_schools(school):
+    for name in ("oak", "elm"):
+        add_course(school.lms, name)
+        await school.doors.client.schools.put(name)
+        async with Client.connect(
+            credentials=school.doors.cluster.credentials, school=name
+        ) as client:
+            await client.classrooms.put(f"lms:{name}")
+        await launch(school.web, school.lms, name, "t")
+        assert await members_of(school, f"lms:{name}") == ("t", "y z")
+
+
 async def test_a_teacher_becomes_a_student_only_if_her_launch_and_the_list_agree(school):
     people = add_course(school.lms, "c9", aide=Person("Aide", "assistant"))
     for user, expected in (("t", ("t", "aide y z")), ("aide", ("aide t", "y z"))):
@@ -514,7 +527,9 @@ async def test_a_registration_holds_at_a_later_web_process_until_it_is_removed(s
         await register(school, moodle, await gaia_lms(school, "add", "apart"))
         again = await gaia_lms(school, "add", "apart")
         assert f"is the name of the LMS {moodle.issuer}" in await register(school, other, again)
-        assert "would win" in await register(school, other, await gaia_lms(school, "add", "lms"))
+        assert "would win" in await register(
+            school, other, await gaia_lms(school, "add", "lms", "--same-people")
+        )
         assert other.tool is None
         assert re.search(f"apart +{moodle.issuer} +client-", await gaia_lms(school, "list"))
 
@@ -539,17 +554,24 @@ async def test_a_registration_holds_at_a_later_web_process_until_it_is_removed(s
                 pass
         assert (await post(web, "/lti/board", fields_in(pages[1]))).status == 403
         assert moodle.origin not in await framers_of(web, "/join")
+        again = await gaia_lms(school, "add", "apart")
+        assert f"is the name of the LMS {moodle.issuer}" in await register(school, other, again)
+        assert other.tool is None
+        await register(school, moodle, again)
+        assert re.search(f"apart +{moodle.issuer} +client-", await gaia_lms(school, "list"))
 
     request = access_pb2.ListAuditEventsRequest(target="lms:apart")
     log = access_pb2.ListAuditEventsResponse()
     async with asyncio.timeout(PATIENCE_S):
-        while len(log.events) < 4:  # the newest may be missing for a second
+        while len(log.events) < 6:  # the newest may be missing for a second
             log = await school.doors.client.call(lambda peer: peer.access.ListAuditEvents, request)
     assert [each.method.rpartition("/")[2] for each in log.events] == [
         "InviteLms",
         "RegisterLms",
         "InviteLms",
         "DeleteLms",
+        "InviteLms",
+        "RegisterLms",
     ]
 
 

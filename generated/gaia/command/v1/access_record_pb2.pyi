@@ -186,6 +186,7 @@ class LmsRecord(_message.Message):
     REGISTER_MS_FIELD_NUMBER: _builtins.int
     SECRET_SHA256_FIELD_NUMBER: _builtins.int
     EXPIRE_MS_FIELD_NUMBER: _builtins.int
+    REMOVED_ISSUER_FIELD_NUMBER: _builtins.int
     lms_id: _builtins.str
     """Name."""
     register_ms: _builtins.int
@@ -194,6 +195,8 @@ class LmsRecord(_message.Message):
     """SHA-256 of the secret of its address; empty after the use."""
     expire_ms: _builtins.int
     """End of that address; 0 after the use."""
+    removed_issuer: _builtins.str
+    """Issuer of a removed registration. A record may have only this and the name."""
     @_builtins.property
     def registration(self) -> _access_pb2.LmsRegistration:
         """Absent until it has registered."""
@@ -206,10 +209,11 @@ class LmsRecord(_message.Message):
         register_ms: _builtins.int = ...,
         secret_sha256: _builtins.bytes = ...,
         expire_ms: _builtins.int = ...,
+        removed_issuer: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["registration", b"registration"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["expire_ms", b"expire_ms", "lms_id", b"lms_id", "register_ms", b"register_ms", "registration", b"registration", "secret_sha256", b"secret_sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expire_ms", b"expire_ms", "lms_id", b"lms_id", "register_ms", b"register_ms", "registration", b"registration", "removed_issuer", b"removed_issuer", "secret_sha256", b"secret_sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -193,7 +193,7 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     ERROR_REASON_CLASSROOM_CHANGED: _ErrorReason.ValueType  # 61
     """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
     ERROR_REASON_IDS_SHARED: _ErrorReason.ValueType  # 90
-    """FAILED_PRECONDITION: an import would give a school the id of another school's teacher or student."""
+    """FAILED_PRECONDITION: a call would take the ids of two schools for one person; see same_people."""
     ERROR_REASON_NOT_YOUR_ROSTER: _ErrorReason.ValueType  # 62
     """PERMISSION_DENIED: a door may not change the roster or sign the teacher in, since an id lacks
     the door's prefixes.
@@ -437,7 +437,7 @@ ERROR_REASON_TOO_MANY_SCHOOLS: ErrorReason.ValueType  # 60
 ERROR_REASON_CLASSROOM_CHANGED: ErrorReason.ValueType  # 61
 """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
 ERROR_REASON_IDS_SHARED: ErrorReason.ValueType  # 90
-"""FAILED_PRECONDITION: an import would give a school the id of another school's teacher or student."""
+"""FAILED_PRECONDITION: a call would take the ids of two schools for one person; see same_people."""
 ERROR_REASON_NOT_YOUR_ROSTER: ErrorReason.ValueType  # 62
 """PERMISSION_DENIED: a door may not change the roster or sign the teacher in, since an id lacks
 the door's prefixes.

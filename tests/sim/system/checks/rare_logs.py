@@ -244,6 +244,7 @@ def rosters():
     lms = {"lms_id": "lms", "secret_sha256": bytes(32)}
     log.do(invite_lms=lms | {"lifetime_ms": HOUR})
     log.do(register_lms=lms | {"registration": {"issuer": "lms"}})
+    log.do(put_classroom={"classroom_id": "lms:1"})
     log.do(delete_lms={"lms_id": "lms"})
     log.do(put_school={"school_id": "oak"})
     rooms = [{"classroom_id": "oak-6a", "student_ids": ["oak-d"]}]
