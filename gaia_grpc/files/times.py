@@ -57,13 +57,18 @@ _ROUNDED = re.compile(r"\d([.,]\d{1,5})?E\+\d+|\d?\d:\d\d[.,]\d")
 class Times:
     """Reads the times of columns that are written in the same way."""
 
-    def __init__(self, table: Table, *columns: str, days: bool = False) -> None:
-        """With `days`, a date needs no time of day and stands for its midnight."""
+    def __init__(
+        self, table: Table, *columns: str, days: bool = False, day_first: bool | None = None
+    ) -> None:
+        """With `days`, a date needs no time of day and stands for its midnight.
+
+        Without `day_first`, the file must tell whether 7/3/2026 is in March or in July.
+        """
         self._table = table
         self._columns = columns
         self._days = days
         self._numbers = Numbers(table, *columns)
-        self._day_first: bool | None = None
+        self._day_first = day_first
         self._day_digits: int | None = None
 
     def read_ms(self, row: Row, column: str, zone: tzinfo = UTC) -> int:

@@ -1,6 +1,8 @@
 """Imports the classes that a school's information system exports.
 
 dates.py     tells whether an enrollment or a term has begun or ended
+terms.py     tells whether a class runs, by its terms
+numbers.py   finds ids that a spreadsheet has rewritten
 people.py    the ids of people, and who has left
 reader.py    reads an export into rosters, and says what it left out
 prefix.py    gives the ids of an export the school's prefix

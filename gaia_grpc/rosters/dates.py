@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import re
 from enum import Enum
 from typing import Final
 
@@ -13,6 +13,8 @@ from gaia_grpc.files.times import DAY_MS, Times
 
 NO_DATE: Final = ("", "null", "\\n")
 """How databases export an empty date."""
+_LONG_AGO: Final = re.compile(r"(?:0[0-9]|1[0-8])[0-9]{2}-|19[0-6][0-9]-")
+"""A begin such as 0001-01-01, which stands for none."""
 
 
 class Stage(Enum):
@@ -29,47 +31,58 @@ class Dates:
 
     def __init__(self, table: Table, begin: str, end: str, now_ms: int) -> None:
         self._table = table
-        self._times = Times(table, begin, end, days=True)
+        self._readings = [Times(table, begin, end, days=True)]
         self._begin = begin
         self._end = end
         self._now_ms = now_ms
-        self._ambiguous: set[str] = set()
-        self._noted: set[str] = set()
+        self._refusal = ""
 
     def of_enrollment(self, row: Row) -> Stage:
         """Returns the stage of a row whose end is the first day without it, as in OneRoster.
 
-        Raises `CellError` or `InvalidArgumentError` if the end can't be read.
+        Raises `CellError` if its dates don't tell.
         """
-        has_end = row[self._end].casefold() not in NO_DATE
-        if has_end and self._times.read_ms(row, self._end) <= self._now_ms:
-            return Stage.ENDED
-        return Stage.NOT_BEGUN if self._days_until(row, self._begin) > 0 else Stage.RUNNING
+        return self._agreed(row, self._now_ms + 1)
 
     def of_term(self, row: Row) -> Stage:
-        """Returns the stage of a term. Many schools name its last day as the end, so it counts."""
-        if self._days_until(row, self._end) < 0:
-            return Stage.ENDED
-        return Stage.NOT_BEGUN if self._days_until(row, self._begin) > 0 else Stage.RUNNING
+        """Does the same for a term. Many schools name its last day as the end, so that counts."""
+        return self._agreed(row, self._now_ms - self._now_ms % DAY_MS)
 
-    def _days_until(self, row: Row, column: str) -> int:
-        """Returns the days from today to a date; 0 without one that can be read."""
-        if row[column].casefold() in NO_DATE or column in self._ambiguous:
-            return 0
+    def _agreed(self, row: Row, earliest_end_ms: int) -> Stage:
+        """A file may not tell whether 7/3/2026 is in March or July. Mostly it does not matter."""
         try:
-            return self._times.read_ms(row, column) // DAY_MS - self._now_ms // DAY_MS
-        except CellError as error:
-            why = f"{error.reason} (line {row.line:,})"
+            stages = {self._stage(row, times, earliest_end_ms) for times in self._readings}
         except InvalidArgumentError as error:
-            # Each further try would search the whole file for a date that decides.
-            self._ambiguous.add(column)
-            why = error.message.removeprefix(f"{self._table.name}, ")
-        if column not in self._noted:
-            self._noted.add(column)
-            self._table.notes.append(f"dates that can't be read are ignored: {why}")
-        return 0
+            if self._readings[1:]:
+                # Each further try would search the whole file for a date that decides.
+                self._refusal = error.message.removeprefix(f"{self._table.name}, ")
+            self._readings = [
+                Times(self._table, self._begin, self._end, days=True, day_first=day_first)
+                for day_first in (True, False)
+            ]
+            return self._agreed(row, earliest_end_ms)
+        if len(stages) > 1:
+            reason = "a date may begin with the day or with the month; write it as in 2026-03-02"
+            raise CellError(reason, f"{row[self._begin]} {row[self._end]}".strip())
+        return stages.pop()
 
-
-def joined(stages: Collection[Stage]) -> Stage:
-    """Returns the stage of a class with several terms. It also runs in the breaks between them."""
-    return next(iter(stages)) if len(set(stages)) == 1 else Stage.RUNNING
+    def _stage(self, row: Row, times: Times, earliest_end_ms: int) -> Stage:
+        """One date may decide although the other can't be read."""
+        unreadable = None
+        for column, stage in ((self._end, Stage.ENDED), (self._begin, Stage.NOT_BEGUN)):
+            text = row[column].casefold()
+            if text in NO_DATE or (column == self._begin and _LONG_AGO.match(text)):
+                continue
+            if self._refusal:
+                raise CellError(self._refusal)
+            try:
+                at_ms = times.read_ms(row, column)
+            except CellError as error:
+                unreadable = error
+                continue
+            is_future = at_ms // DAY_MS > self._now_ms // DAY_MS
+            if at_ms < earliest_end_ms if stage is Stage.ENDED else is_future:
+                return stage
+        if unreadable:
+            raise unreadable
+        return Stage.RUNNING

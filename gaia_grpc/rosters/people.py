@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import dataclass, field
+from itertools import islice
 
 from gaia_grpc.files.exports import (
     DELETED,
@@ -12,8 +14,10 @@ from gaia_grpc.files.exports import (
     TEACHER,
     Files,
     Format,
+    is_enabled,
     word,
 )
+from gaia_grpc.files.people import ADDRESSES
 from gaia_grpc.files.rows import MAX_EXAMPLES, CellError, Row, checked_id, shorten
 from gaia_grpc.files.tables import Table
 
@@ -25,6 +29,11 @@ class _Person:
     ids: set[str] = field(default_factory=set)
     roles: set[str] = field(default_factory=set)
     """The roles that the person may still have."""
+    acts_as: set[str] = field(default_factory=set)
+    """Those of them that a row or an enrollment gives the person, unlike a guardian."""
+    line: int = 0
+    doubt: str = ""
+    """A value of `enabledUser` that can't be read."""
 
 
 class People:
@@ -37,8 +46,8 @@ class People:
         self._id_column = id_column
         self._people: dict[tuple[str, str], _Person] = {}
         """By file and key: students and teachers with files of their own may share a key."""
-        self._places: dict[str, list[tuple[str, int]]] = {}
-        """By id: file and line of the people who have it and are not deleted."""
+        self._whole_files: set[str] = set()
+        """Those that list everybody."""
         for file in form.people:
             table = None if files.is_unchanged(file) else self._open(file)
             if table is not None:
@@ -46,18 +55,22 @@ class People:
                     self._add(file, row)
                 # A row that is lost here shows in the enrollments that need it.
                 files.notes += table.warnings()
-        self._note_shared_ids()
+                if files.is_promised(file) and not files.is_delta(file):
+                    self._whole_files.add(file)
 
     def _open(self, file: str) -> Table | None:
-        optional = ("status", "enabledUser")
+        optional = ("status", "enabledUser", "role")
         if self._id_column:
             return self._files.table(file, (self._key_column, self._id_column), optional)
-        return self._files.optional_table(file, (self._key_column,), optional)
+        table, failure = self._files.optional_table(file, (self._key_column,), optional)
+        if failure and self._files.promises_people(file):
+            self._files.defects.append(f"{failure}, so those who have left would return")
+        return table
 
     def _add(self, file: str, row: Row) -> None:
         if not row[self._key_column]:
             return
-        person = self._people.setdefault((file, row[self._key_column]), _Person())
+        person = self._people.setdefault((file, row[self._key_column]), _Person(line=row.line))
         name = row[self._id_column or self._key_column]
         with suppress(CellError):
             name = checked_id(name, "")
@@ -65,26 +78,49 @@ class People:
             person.ids.add(name)
         if word(row["status"]) in (DELETED, INACTIVE):
             return
-        if name:
-            self._places.setdefault(name, []).append((file, row.line))
+        enabled = is_enabled(row["enabledUser"])
+        if enabled is None:
+            person.doubt = row["enabledUser"]
         # A disabled account gives no access. A student without one still sits in the class.
-        disabled = word(row["enabledUser"]) == "false"
-        person.roles.update([STUDENT] if disabled else [STUDENT, TEACHER])
+        person.roles.update([STUDENT] if enabled is False else [STUDENT, TEACHER])
+        person.acts_as |= person.roles & {file, word(row["role"])}
 
-    def _note_shared_ids(self) -> None:
-        shared = [(name, places) for name, places in self._places.items() if len(places) > 1]
-        for name, places in shared[:MAX_EXAMPLES]:
-            lines = ", ".join(f"{file}.csv line {line:,}" for file, line in places[:MAX_EXAMPLES])
-            self._files.notes.append(
-                f"{len(places):,} people have the id {shorten(name)} and count as one ({lines})"
-            )
-        if more := len(shared[MAX_EXAMPLES:]):
-            self._files.notes.append(f"further ids that several people have: {more:,}")
+    def admit(self, file: str, key: str, role: str) -> bool:
+        """Notes an enrollment, unless the person is deleted, or is a teacher and disabled.
 
-    def has_left(self, file: str, key: str, role: str) -> bool:
-        """Returns whether a person is deleted, or is a teacher and disabled."""
+        Raises `CellError` if the files should tell, but don't.
+        """
         person = self._people.get((file, key))
-        return person is not None and role not in person.roles
+        if person is None:
+            if key and file in self._whole_files:
+                raise CellError(f"{file}.csv lacks the person", key)
+            return True
+        if role == TEACHER and person.doubt:
+            raise CellError("the teacher's enabledUser is neither true nor false", person.doubt)
+        person.acts_as |= person.roles & {role}
+        return role in person.roles
+
+    def refuse_shared(self, members: Collection[str]) -> set[str]:
+        """Returns the ids of members that people with different keys have, and adds defects."""
+        # A teacher and a student may have one number. With one address, the student signs in.
+        is_address = word(self._id_column) in map(word, ADDRESSES)
+        places: dict[tuple[str, str], list[str]] = {}
+        for (file, _), person in self._people.items():
+            for role in sorted({"" if is_address else each for each in person.acts_as}):
+                for name in person.ids:
+                    places.setdefault((name, role), []).append(f"{file}.csv line {person.line:,}")
+        shared = {
+            name: at for (name, _), at in sorted(places.items()) if at[1:] and name in members
+        }
+        for name, at in islice(shared.items(), MAX_EXAMPLES):
+            self._files.defects.append(
+                f"{len(at):,} people have the {self._id_column} {shorten(name)} "
+                f"({', '.join(at[:MAX_EXAMPLES])})"
+            )
+        if len(shared) > MAX_EXAMPLES:
+            more = len(shared) - MAX_EXAMPLES
+            self._files.defects.append(f"further ids that several people have: {more:,}")
+        return set(shared)
 
     def id_of(self, file: str, key: str, column: str) -> str:
         """Returns the id of the person whom a column names. Raises `CellError`."""

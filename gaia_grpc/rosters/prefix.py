@@ -32,6 +32,7 @@ def with_prefix(export: Export, prefix: str) -> Export:
             teacher_ids=set(map(longer, roster.teacher_ids)),
             student_ids=set(map(longer, roster.student_ids)),
             leaving=leaving(roster.leaving),
+            ended={prefix + each for each in roster.ended},
         )
         for roster in export.rosters.values()
     ]

@@ -163,10 +163,26 @@ def test_an_enrollment_counts_from_its_begin_to_the_day_before_its_end(
     assert export.defects == []
 
 
-def test_a_begin_that_may_be_read_in_two_ways_is_ignored_with_a_note(tmp_path):
-    export = read_export(one_class(tmp_path, "5b,ana,student,1/9/2026,\n"), TODAY_MS)
-    assert export.rosters["5b"].student_ids == {"ana"}
-    assert "line 2: beginDate 1/9/2026" in export.notes[0]
+@pytest.mark.parametrize(
+    ("dates", "counts"),
+    [
+        ("1/9/2025,", True),
+        ("4/9/2026,", False),
+        ("9/1/2025,7/8/2026", True),
+        ("9/1/2024,7/3/2025", False),
+        ("2026-04-01,open", False),
+        ("1/9/2026,", None),
+        (",1/9/2026", None),
+        ("soon,", None),
+        ("4.6E+04,", None),
+    ],
+)
+def test_dates_are_refused_if_their_readings_differ_for_today(tmp_path, dates, counts):
+    export = read_export(
+        one_class(tmp_path, f"5b,ana,student,{dates}\n5b,bo,student,,\n"), TODAY_MS
+    )
+    assert ("ana" in export.rosters["5b"].student_ids) is bool(counts)
+    assert ["(line 2)" in each for each in export.defects] == [True] * (counts is None)
 
 
 @pytest.mark.parametrize("column", ["termSourcedIds", "sessionSourcedIds"])
@@ -177,7 +193,7 @@ def test_a_begin_that_may_be_read_in_two_ways_is_ignored_with_a_note(tmp_path):
         ("next", Stage.NOT_BEGUN),
         ("last-day", Stage.RUNNING),
         ("past, next", Stage.RUNNING),
-        ("past,unknown", Stage.RUNNING),
+        ("last-day,unknown", Stage.RUNNING),
     ],
 )
 def test_a_class_runs_from_its_first_term_to_its_last(tmp_path, column, terms, stage):
@@ -231,7 +247,8 @@ def test_roles_that_teach_are_teachers_and_others_on_request(tmp_path):
         ("6a,ana,student,,\n", "has no enrollment"),
         ("5b,ana,pupil,,\n", "has no enrollment"),
         ("5b,ana,student,,soon\n", "endDate is no time: soon (line 2)"),
-        ("5b,ana,student,,\n5b,be", "role is missing (line 3)"),
+        ("5b,ana,student,,\n5b,be\n", "role is missing (line 3)"),
+        ("5b,ana,student,2025-09-01", "is cut off"),
         ("5b,a;na,student,,\n", "userSourcedId malformed"),
         ("5b,ana,student,,,x\n", "more cells"),
     ],
@@ -242,14 +259,35 @@ def test_incomplete_files_are_noticed(tmp_path, enrollments, cause):
     assert cause in defect
 
 
-def test_people_with_one_id_are_named_with_their_lines(tmp_path):
+@pytest.mark.parametrize(
+    ("column", "role", "second", "is_refused"),
+    [
+        ("identifier", "student", "p2,student,,x,x", True),
+        ("identifier", "teacher", "p2,teacher,,x,x", True),
+        ("identifier", "teacher", "p2,student,,x,x", False),
+        ("username", "teacher", "p2,student,,x,x", True),
+        ("username", "teacher", "p2,guardian,,x,x", False),
+        ("username", "student", "p2,student,tobedeleted,x,x", False),
+        ("username", "student", "p1,student,,x,x", False),
+    ],
+)
+def test_two_people_with_one_id_are_refused(tmp_path, column, role, second, is_refused):
+    users = f"sourcedId,role,status,username,identifier\np1,{role},,x,x\n{second}\n"
+    export = read_export(
+        one_class(tmp_path, f"5b,p1,{role},,\n", users=users), TODAY_MS, id_column=column
+    )
+    defect = f"2 people have the {column} x (users.csv line 2, users.csv line 3)"
+    assert (export.defects, export.notes) == ([defect] * is_refused, [])
+    roster = export.rosters["5b"]
+    assert roster.teacher_ids | roster.student_ids == (set() if is_refused else {"x"})
+
+
+def test_enrollments_show_who_shares_an_id_and_who_has_two(tmp_path):
     users = "sourcedId,username\ns1,jsmith\ns2,jsmith\ns3,ana\ns3,eva\n"
     folder = one_class(tmp_path, "5b,s1,student,,\n5b,s2,student,,\n5b,s3,student,,\n", users=users)
-    export = read_export(folder, TODAY_MS, id_column="username")
-    assert "jsmith" in export.notes[0]
-    assert "users.csv line 2, users.csv line 3" in export.notes[0]
-    assert "more than one username: s3 (line 4)" in export.defects[0]
-    assert "the id s3" in read_export(folder, TODAY_MS).notes[0]
+    two, shared = read_export(folder, TODAY_MS, id_column="username").defects
+    assert "more than one username: s3 (line 4)" in two
+    assert "2 people have the username jsmith" in shared
 
 
 @pytest.mark.parametrize(
@@ -290,21 +328,75 @@ def test_a_broken_manifest_is_not_taken_for_that_of_a_whole_export(tmp_path, tex
     assert read_export(folder, TODAY_MS, delta=True).defects == []
 
 
+@pytest.mark.parametrize("rows", ["file.classes,delta\n", "file.enrollments,del"])
+def test_changes_are_not_taken_for_a_full_export_if_the_manifest_is_cut_off(tmp_path, rows):
+    folder = one_class(tmp_path, "5b,ana,student,,\n", manifest=f"propertyName,value\n{rows}")
+    [defect] = read_export(folder, TODAY_MS).defects
+    assert "manifest does not say whether enrollments.csv" in defect
+
+
 def test_roles_and_statuses_have_several_spellings(tmp_path):
     folder = one_class(
         tmp_path,
         "5b,dan,Teacher Assistant,,\n5b,ana,student.,,\n5b,ben,student,,\n",
-        users="sourcedId,status\nben,To_Be_Deleted\n",
+        users="sourcedId,status\nben,To_Be_Deleted\ndan,\nana,\n",
     )
     rosters = running(folder, teacher_roles=["teacherAssistant"])
     assert rosters == [Roster("5b", "Maths", {"dan"}, {"ana"})]
 
 
-def test_broken_files_of_people_and_terms_get_a_note(tmp_path):
-    folder = one_class(tmp_path, "5b,ana,student,,\n", users="sourcedId\n", academicSessions="")
-    people, terms = read_export(folder, TODAY_MS).notes
-    assert "users.csv has no rows" in people
-    assert "academicSessions.csv is empty" in terms
+TERMS = "sourcedId,startDate,endDate\n"
+LISTED = "propertyName,value\nfile.users,{0}\nfile.academicSessions,{0}\nfile.enrollments,{0}\n"
+NOW = {"academicSessions": TERMS + "now,2025-09-01,2026-07-01\n"}
+
+
+@pytest.mark.parametrize(
+    ("files", "cause"),
+    [
+        ({"users": ""}, "users.csv is empty"),
+        ({"users": "sourcedId\n"}, "users.csv has no rows"),
+        ({"users": "sourcedId\nana\n"}, "users.csv lacks the person: kim"),
+        ({"users": "sourcedId,enabledUser\nkim,fal"}, "neither true nor false: fal"),
+        ({"users": "sourcedId,username,enabledUser\nkim,k"}, "users.csv is cut off"),
+        ({"manifest": LISTED.format("bulk"), **NOW}, "has no file users.csv"),
+        ({"orgs": "sourcedId\noak\n"}, "has no file users.csv"),
+        ({"manifest": LISTED.format("bulk"), "users": "sourcedId\nkim\n"}, "its term is lost"),
+        ({"academicSessions": ""}, "academicSessions.csv is empty"),
+        ({"academicSessions": TERMS}, "academicSessions.csv has no rows"),
+        ({"academicSessions": TERMS + "next,2026-09-01,\n"}, "academicSessions.csv lacks it"),
+        ({"academicSessions": TERMS + "now,2025-09-01,TBD\n"}, "line 2: endDate is no time"),
+        ({"academicSessions": TERMS + "now,9/1/2025,7/1/2026\n"}, "the day or with the month"),
+        ({"academicSessions": NOW["academicSessions"] + "next,2026-09-01,TBD\n"}, ""),
+        ({"manifest": "propertyName,value\nfile.users,absent\n", "users": "", "orgs": "a\n"}, ""),
+        ({"manifest": LISTED.format("delta"), "users": "sourcedId\n", **NOW}, ""),
+        ({}, ""),
+    ],
+)
+def test_files_of_people_and_terms_must_tell_what_a_class_depends_on(tmp_path, files, cause):
+    classes = "sourcedId,title,termSourcedIds\n5b,Maths,now\n"
+    export = read_export(
+        one_class(tmp_path, "5b,kim,teacher,,\n", classes=classes, **files), TODAY_MS
+    )
+    assert cause in export.defects[0] if cause else export.defects == []
+
+
+def test_a_broken_file_of_terms_that_no_class_names_does_no_harm(tmp_path):
+    export = read_export(one_class(tmp_path, "5b,ana,student,,\n", academicSessions=""), TODAY_MS)
+    assert (export.rosters["5b"].student_ids, export.defects, export.notes) == ({"ana"}, [], [])
+
+
+@pytest.mark.parametrize("false", ["FALSCH", "0", "No"])
+def test_a_disabled_teacher_stays_out_after_a_spreadsheet_has_saved_the_file(tmp_path, false):
+    users = f"sourcedId,enabledUser\nkim,WAHR\nlee,{false}\n"
+    folder = one_class(tmp_path, "5b,kim,teacher,,\n5b,lee,teacher,,\n", users=users)
+    export = read_export(folder, TODAY_MS)
+    assert (export.rosters["5b"].teacher_ids, export.defects) == ({"kim"}, [])
+
+
+def test_a_class_whose_id_became_a_decimal_in_one_file_is_noticed(tmp_path):
+    classes = "sourcedId,title\n5b,Maths\n1001,Art\n"
+    folder = one_class(tmp_path, "5b,ana,student,,\n1001.0,ana,student,,\n", classes=classes)
+    assert read_export(folder, TODAY_MS).defects == ["the class 1001 is 1001.0 in the enrollments"]
 
 
 @pytest.mark.parametrize("order", [1, -1])
@@ -318,7 +410,7 @@ def test_one_running_row_keeps_a_class_a_person_and_an_enrollment_in_any_order(t
         ),
         "users.csv": table(
             "sourcedId,status,enabledUser",
-            *("u-ana,tobedeleted,true", "u-ana,active,true"),
+            *("u-ana,tobedeleted,true", "u-ana,active,true", "u-ben,active,true"),
             *("u-kim,active,FALSE", "u-kim,active,TRUE", "u-tom,active,FALSE"),
         ),
         "enrollments.csv": table(
