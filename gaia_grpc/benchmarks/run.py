@@ -45,8 +45,8 @@ from gaia_grpc.benchmarks.others.compare import DBOS, ETCD, JETSTREAM, SYSTEMS, 
 from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.benchmarks.web import browsers, capacity, grid, imports, pages, passes
-from gaia_grpc.client.process.systems import sync_file
 from gaia_grpc.common.open_files import raise_limit
+from gaia_grpc.common.syncing import sync_file
 from gaia_grpc.errors import ConfigError, GaiaError
 from gaia_grpc.http2.choice import choose_peer_transport, choose_transport, describe_transports
 from gaia_grpc.testing.cluster import Cluster
@@ -262,7 +262,7 @@ def measure_sync(rounds: int) -> list[float]:
         for _ in range(rounds):
             begin_s = time.perf_counter()
             file.write(b"x" * 200)
-            sync_file(file.fileno())
+            sync_file(file.fileno(), only_data=True)
             durations.append(time.perf_counter() - begin_s)
     return durations
 

@@ -29,8 +29,9 @@ from pathlib import Path
 
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.client.process.systems import lock_file, sync_file
+from gaia_grpc.client.process.systems import lock_file
 from gaia_grpc.client.source import Key
+from gaia_grpc.common.syncing import sync_file
 from gaia_grpc.errors import StorageDamagedError, StorageError
 
 MAGIC = b"GAIASPL1"
@@ -121,7 +122,7 @@ class SpoolFiles:
         with aside.open("w", encoding="utf-8") as file:
             json.dump(identity, file)
             file.flush()
-            os.fsync(file.fileno())
+            sync_file(file.fileno())
         aside.replace(path)
         with suppress(OSError):
             # The room for the next start: what is left over must leave a disk that it has filled.
@@ -189,7 +190,7 @@ class SpoolFiles:
             while written < len(record):
                 written += os.write(file, record[written:])
             if sync:
-                sync_file(file)
+                sync_file(file, only_data=True)
         except OSError:
             # A torn record would hide what is written behind it: the next goes to a new segment.
             self._close_current()

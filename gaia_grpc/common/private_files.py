@@ -6,6 +6,8 @@ import os
 import secrets
 from pathlib import Path
 
+from gaia_grpc.common.syncing import sync_file
+
 FILE_MODE = 0o600
 FOLDER_MODE = 0o700
 
@@ -24,7 +26,7 @@ def write_private(path: Path, data: bytes) -> None:
         with os.fdopen(descriptor, "wb") as file:
             file.write(data)
             file.flush()
-            os.fsync(file.fileno())
+            sync_file(file.fileno())
         part.replace(path)
     finally:
         part.unlink(missing_ok=True)

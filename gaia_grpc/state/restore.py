@@ -6,6 +6,7 @@ import hashlib
 
 from gaia.command.v1 import snapshot_pb2
 
+from gaia_grpc.common.wire import read_varint
 from gaia_grpc.errors import StorageDamagedError, StorageError
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from gaia_grpc.state.base.snapshot_codec import FORMAT, HEADER, MAX_RECORD_BYTES, TRAILER, tag_of
@@ -41,7 +42,7 @@ class SnapshotDecoder:
         buffer += data
         start = 0
         while True:
-            found = read_varint(buffer, start)
+            found = read_size(buffer, start)
             if found is None:
                 break
             body, size = found
@@ -69,8 +70,8 @@ class SnapshotDecoder:
 
     def _record(self, data: bytes, start: int) -> None:
         """Loads one record: from `start` on a tag, the size of its message, and the message."""
-        tag = read_varint(data, start)
-        size = read_varint(data, tag[0]) if tag is not None else None
+        tag = read_size(data, start)
+        size = read_size(data, tag[0]) if tag is not None else None
         if tag is None or size is None or size[0] + size[1] != len(data):
             raise damaged("a record that is no record")
         try:
@@ -121,14 +122,11 @@ def damaged(what: str) -> StorageDamagedError:
     return StorageDamagedError(f"the snapshot is damaged: {what}")
 
 
-def read_varint(data: bytes | bytearray, start: int) -> tuple[int, int] | None:
+def read_size(data: bytes | bytearray, start: int) -> tuple[int, int] | None:
     """Reads a size or tag; returns (position after it, value), or None if it is cut short."""
-    value = 0
-    for place in range(start, min(start + MAX_VARINT_BYTES, len(data))):
-        byte = data[place]
-        value |= (byte & 0x7F) << 7 * (place - start)
-        if byte < 0x80:
-            return place + 1, value
-    if len(data) - start >= MAX_VARINT_BYTES:
-        raise damaged("a size that is none")
-    return None
+    try:
+        return read_varint(data, start, MAX_VARINT_BYTES)
+    except IndexError:
+        return None
+    except ValueError:
+        raise damaged("a size that is none") from None

@@ -7,21 +7,17 @@ all unsynced data. Both raise `OSError`, which `translate_os_error` maps.
 from __future__ import annotations
 
 import errno
-import fcntl
 import os
 import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Protocol
 
+from gaia_grpc.common.syncing import sync_file
 from gaia_grpc.errors import StorageError, StorageFailedError, StorageFullError
 
 _FULL = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
 NO_DESCRIPTOR = (errno.EMFILE, errno.ENFILE)
-_FULL_SYNC: int | None = getattr(fcntl, "F_FULLFSYNC", None)
-"""On macOS plain fsync only reaches the drive's cache."""
-_NO_FULL_SYNC = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EINVAL)
-"""The errors of file systems that lack it, such as SMB shares."""
 
 
 def is_full(error: OSError) -> bool:
@@ -39,20 +35,6 @@ def translate_os_error(error: OSError, where: str, doing: str) -> StorageError:
     if error.errno in NO_DESCRIPTOR:
         return StorageFullError(f"{where}: too many open files while {doing}; raise `ulimit -n`")
     return StorageFailedError(f"{where}: {doing} failed: {error.strerror or error}")
-
-
-def sync_descriptor(descriptor: int) -> None:
-    """Syncs all the way to the medium; raises `OSError`."""
-    if _FULL_SYNC is not None:
-        try:
-            fcntl.fcntl(descriptor, _FULL_SYNC)
-        except OSError as error:
-            # After a real failure, a second sync could report success for lost data.
-            if error.errno not in _NO_FULL_SYNC:
-                raise
-        else:
-            return
-    os.fsync(descriptor)
 
 
 class ReadableFile(Protocol):
@@ -167,7 +149,7 @@ class SystemFile:
         os.ftruncate(self._descriptor, size_bytes)
 
     def sync(self) -> None:
-        sync_descriptor(self._descriptor)
+        sync_file(self._descriptor)
 
     def __del__(self) -> None:
         # The caller that waited for the file may be gone before a thread has opened it.

@@ -5,7 +5,6 @@ _failures.py    the peers' logs and stacks in the report of a failed test; keeps
 _apps.py        points each `App` at the test's cluster, and runs its worker
 _earlier_tasks.py  keeps the tasks and keys of earlier tests away from that worker
 cluster.py      `Cluster`: starts peers, kills, pauses and restarts them
-aio.py          an older path of its `AsyncCluster`
 observed.py     the part of `Cluster` that reads, waits and compares
 _diagnosis.py   says why a cluster has no leader, and collects its peers' stacks
 process.py      one peer as a child process, and free ports
@@ -15,6 +14,7 @@ authority.py    the CA of a secure cluster on this machine
 _principals.py  principals for the programs beside such a cluster
 _companion.py   one of them as a child process
 _past.py        a backup with simulated weeks, to start a cluster from
+_child.py       starts, watches and ends every child process
 guard.py        removes processes and files if the test run is killed
 
 simulator.py    `Simulator`: sessions, tasks and students from a seed

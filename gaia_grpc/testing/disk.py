@@ -14,9 +14,10 @@ import signal
 import subprocess
 import time
 from pathlib import Path
+from typing import IO, cast
 
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.testing.guard import GUARD
+from gaia_grpc.testing._child import Child
 
 ATTACH_TIMEOUT_S = 120.0
 POLL_S = 0.02
@@ -67,17 +68,10 @@ class SyncFault:
         log.unlink(missing_ok=True)
         command = ["strace", "-f", "-o", str(log), "-e", f"trace={SYNC_CALLS}"]
         command += ["-e", f"inject={SYNC_CALLS}:{fault}", "-p", str(pid)]
-        self._process = subprocess.Popen(
-            command,
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-            start_new_session=True,
-        )
-        GUARD.watch(self._process.pid)
+        self._strace = Child(command)
         deadline = time.monotonic() + ATTACH_TIMEOUT_S
-        while _tracer(pid) != self._process.pid:
-            if time.monotonic() >= deadline or self._process.poll() is not None:
+        while _tracer(pid) != self._strace.pid:
+            if time.monotonic() >= deadline or self._strace.exit_code is not None:
                 self.stop()
                 raise TimeoutError(f"strace did not attach to {pid}")
             time.sleep(POLL_S)
@@ -93,14 +87,7 @@ class SyncFault:
 
     def stop(self) -> None:
         """Detaches from the process; idempotent."""
-        if self._process.poll() is None:
-            self._process.send_signal(signal.SIGTERM)
-            try:
-                self._process.wait(ATTACH_TIMEOUT_S)
-            except subprocess.TimeoutExpired:
-                self._process.kill()
-                self._process.wait(ATTACH_TIMEOUT_S)
-        GUARD.forget(self._process.pid)
+        self._strace.stop(ATTACH_TIMEOUT_S)
 
 
 def _tracer(pid: int) -> int:
@@ -122,14 +109,11 @@ class SmallDisk:
         self.size_bytes = size_bytes
         options = f"size={size_bytes},mode=0700"
         mount = f'mount -t tmpfs -o {options} tmpfs "$0" && echo ready && exec sleep infinity'
-        self._holder = subprocess.Popen(
-            ["unshare", *NAMESPACE, "sh", "-c", mount, str(path)],
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.PIPE,
-            start_new_session=True,
-        )
-        GUARD.watch(self._holder.pid)
-        if self._holder.stdout is None or self._holder.stdout.readline() != b"ready\n":
+        command = ["unshare", *NAMESPACE, "sh", "-c", mount, str(path)]
+        self._holder = Child(command, stdout=subprocess.PIPE, stderr=None)
+        with cast("IO[bytes]", self._holder.process.stdout) as printed:
+            said = printed.readline()
+        if said != b"ready\n":
             self.close()
             raise ConfigError(f"{path}: no tmpfs could be mounted")
 
@@ -168,12 +152,7 @@ class SmallDisk:
 
     def close(self) -> None:
         """Ends the namespace; the disk goes when no process uses it any more. Idempotent."""
-        if self._holder.poll() is None:
-            self._holder.kill()
-        self._holder.wait(ATTACH_TIMEOUT_S)
-        if self._holder.stdout is not None:
-            self._holder.stdout.close()
-        GUARD.forget(self._holder.pid)
+        self._holder.stop(ATTACH_TIMEOUT_S, signal.SIGKILL)
 
 
 class FlippedBytes:

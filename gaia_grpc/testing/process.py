@@ -7,7 +7,6 @@ import os
 import random
 import signal
 import socket
-import subprocess
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
@@ -18,7 +17,7 @@ import gaia.common.v1.common_pb2
 import gaia_grpc
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.choice import VARIABLE as TRANSPORT
-from gaia_grpc.testing.guard import GUARD
+from gaia_grpc.testing._child import Child
 
 PORT_RANGE = (20_000, 32_000)
 """The kernel takes higher ports for outgoing connections. So a peer's port stays free until it
@@ -92,13 +91,12 @@ class ServerProcess:
         self.paused = False
         self.prefix: tuple[str, ...] = ()
         """Start of the command line, for a server in a namespace."""
-        self._process: subprocess.Popen[bytes] | None = None
-        self._guarded = False
+        self._child: Child | None = None
 
     @property
     def running(self) -> bool:
         """Whether the process runs. It may be paused."""
-        return self._process is not None and self.exit_code is None
+        return self._child is not None and self.exit_code is None
 
     @property
     def answering(self) -> bool:
@@ -108,59 +106,37 @@ class ServerProcess:
     @property
     def pid(self) -> int:
         """Process id; raises `ConfigError` if there was no process yet."""
-        if self._process is None:
+        if self._child is None:
             raise ConfigError(f"{self.node_id} does not run")
-        return self._process.pid
+        return self._child.pid
 
     @property
     def exit_code(self) -> int | None:
         """Exit code of the latest process, negative after a signal; None while it runs."""
-        if self._process is None:
-            return None
-        code = self._process.poll()
-        if code is not None:
-            self._forget()
-        return code
-
-    def _forget(self) -> None:
-        """Takes the ended process off the guard's list: its id may soon be another process's."""
-        if self._guarded and self._process is not None:
-            self._guarded = False
-            GUARD.forget(self._process.pid)
+        return None if self._child is None else self._child.exit_code
 
     def run(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
         """Starts the process, which appends its output to the log file."""
         if self.running:
             raise ConfigError(f"{self.node_id} runs already")
-        with self.log_path.open("ab") as log:
-            self._process = subprocess.Popen(
-                [*self.prefix, *command],
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=subprocess.STDOUT,
-                env=dict(environment),
-                start_new_session=True,
-            )
-        GUARD.watch(self._process.pid)
-        self._guarded = True
+        self._child = Child.logging_to(self.log_path, [*self.prefix, *command], environment)
         self.paused = False
 
     def send(self, number: signal.Signals) -> None:
         """Sends a signal; does nothing if the process has ended."""
-        if self._process is not None and self.running:
-            self._process.send_signal(number)
+        if self._child is not None and self.running:
+            self._child.send(number)
             if number in (signal.SIGSTOP, signal.SIGCONT):
                 self.paused = number == signal.SIGSTOP
 
     def wait(self, timeout: float) -> int:
         """Waits until the process ends; returns the exit code or raises `TimeoutError`."""
-        if self._process is None:
+        if self._child is None:
             raise ConfigError(f"{self.node_id} was never started")
         try:
-            code = self._process.wait(timeout)
-        except subprocess.TimeoutExpired as error:
+            code = self._child.wait(timeout)
+        except TimeoutError as error:
             raise TimeoutError(f"{self.node_id} did not end within {timeout:g} s") from error
-        self._forget()
         self.paused = False
         return code
 

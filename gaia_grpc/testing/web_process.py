@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import json
 import signal
-import subprocess
 import sys
 import tempfile
 import time
@@ -19,7 +18,7 @@ from gaia.alert.v1 import alert_pb2
 from google.protobuf import json_format
 
 from gaia_grpc.errors import GaiaError, PermissionDeniedError, StartupError
-from gaia_grpc.testing.guard import GUARD
+from gaia_grpc.testing._child import Child
 from gaia_grpc.testing.process import PATIENCE_S, PROGRAM, free_ports, peer_environment
 
 if TYPE_CHECKING:
@@ -78,19 +77,13 @@ class WebProcess:
         if doors is not None:
             arguments += ["--doors", str(doors)]
         self._log = Path(self._folder.name, "log")
-        with self._log.open("wb") as log:
-            self.process = subprocess.Popen(
-                [sys.executable, *PROGRAM, "web", *arguments],
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=subprocess.STDOUT,
-                env=peer_environment(),
-            )
-        GUARD.watch(self.process.pid)
+        command = [sys.executable, *PROGRAM, "web", *arguments]
+        self._child = Child.logging_to(self._log, command, peer_environment())
+        self.process = self._child.process
         self.output = ""
         """All that it has printed until it was ready, and after its end the rest too."""
         while "ready;" not in self._read_log():  # "Address already in use" has the word too
-            if self.process.poll() is not None:
+            if self._child.exit_code is not None:
                 self._clean_up()
                 raise StartupError(f"gaia web has ended: {self.output}")
             time.sleep(POLL_S)
@@ -132,12 +125,10 @@ class WebProcess:
 
     def _end(self, number: signal.Signals) -> None:
         if self._log.exists():
-            self.process.send_signal(number)
-            self.process.wait(PATIENCE_S)
+            self._child.stop(PATIENCE_S, number)
             self._clean_up()
 
     def _clean_up(self) -> None:
-        GUARD.forget(self.process.pid)
         self._read_log()
         self._folder.cleanup()
 

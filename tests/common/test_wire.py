@@ -3,7 +3,7 @@
 import pytest
 from gaia.task.v1.task_pb2 import Task
 
-from gaia_grpc.common.wire import delimited, tag, varint
+from gaia_grpc.common.wire import delimited, read_varint, tag, varint
 
 
 def test_numbers_of_every_length():
@@ -21,3 +21,14 @@ def test_contents_of_every_length():
 def test_a_type_that_cannot_be_written_has_no_tag():
     with pytest.raises(KeyError):
         tag(Task, "progress")
+
+
+@pytest.mark.parametrize("number", [0, 127, 128, 300, 2**28 - 1, 2**28, 2**64 - 1])
+def test_a_number_is_read_only_if_it_is_whole_and_short_enough(number):
+    data = b"\xff" + varint(number)
+    assert read_varint(data + b"\x01", 1) == (len(data), number)
+    assert read_varint(data, 1, max_bytes=len(data) - 1) == (len(data), number)
+    with pytest.raises(IndexError):
+        read_varint(data[:-1], 1)
+    with pytest.raises(ValueError, match="more than"):
+        read_varint(data, 0, max_bytes=len(data) - 1)

@@ -3,9 +3,7 @@
 from __future__ import annotations
 
 import errno
-import fcntl
 import hashlib
-import os
 from pathlib import Path
 
 import pytest
@@ -19,6 +17,7 @@ from gaia_grpc.errors import (
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
 from gaia_grpc.storage.backup_file import check_backup, read_backup, write_backup
 from gaia_grpc.storage.files import SystemFile
+from tests.support.full_sync import fail_full_sync
 
 META = SnapshotMeta(Index(7), Term(2), b"")
 CONTENT = bytes(range(256)) * 1_000
@@ -35,19 +34,6 @@ def test_what_was_written_is_read(tmp_path: Path) -> None:
     assert check_backup(path) == info
     assert b"".join(read_backup(path)) == CONTENT
     assert [found.name for found in tmp_path.iterdir()] == ["school.backup"]
-
-
-def fail_full_sync(monkeypatch, code):
-    """Imitates macOS. Returns a list of the inodes that get a plain fsync."""
-
-    def full_sync(*_):
-        raise OSError(code, os.strerror(code))
-
-    synced = []
-    monkeypatch.setattr("gaia_grpc.storage.files._FULL_SYNC", 51)
-    monkeypatch.setattr(fcntl, "fcntl", full_sync)
-    monkeypatch.setattr(os, "fsync", lambda file: synced.append(os.fstat(file).st_ino))
-    return synced
 
 
 @pytest.mark.parametrize("name", ["ENOTSUP", "EOPNOTSUPP", "ENOTTY", "EINVAL"])

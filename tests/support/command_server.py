@@ -23,7 +23,7 @@ import typer.main
 
 from gaia_grpc.cli.commands import make_program
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.testing import _companion, process, web_process
+from gaia_grpc.testing import _child
 from tests.support.command_fork import start_fork
 from tests.support.fork_server import exit_quickly
 
@@ -43,8 +43,7 @@ def fork_own_servers(address):
                 return start_fork(address, command[1:], **options)
         return subprocess.Popen(command, **options)
 
-    for module in (_companion, process, web_process):
-        module.subprocess = SimpleNamespace(**{**vars(subprocess), "Popen": start})
+    _child.subprocess = SimpleNamespace(**{**vars(subprocess), "Popen": start})
 
 
 def take_over(files, environment, folder, umask, leads_session):

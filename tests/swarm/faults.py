@@ -6,7 +6,7 @@ from pathlib import Path
 
 from gaia.command.v1 import snapshot_pb2
 
-from gaia_grpc.state.restore import read_varint
+from gaia_grpc.state.restore import read_size
 
 SHARED_FILES = ("sorted_keys.py", "errors.py")
 """An exception in these is named after their caller."""
@@ -63,6 +63,6 @@ def snapshot_difference(one, other):
 def _records(snapshot):
     start = 0
     while start < len(snapshot):
-        body, size = read_varint(snapshot, start)
+        body, size = read_size(snapshot, start)
         yield snapshot[body : body + size]
         start = body + size

@@ -14,6 +14,7 @@ from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.peers import LEAST_FREE_BYTES, judge_writes
 from gaia_grpc.common import grpcio_versions, open_files
 from gaia_grpc.common.addresses import split_address
+from gaia_grpc.common.syncing import sync_file
 from gaia_grpc.errors import ConfigError
 
 PORTS = Path("/proc/sys/net/ipv4")
@@ -98,5 +99,5 @@ def check_directory(path: Path) -> Finding:
 def _write_ms(descriptor: int) -> float:
     began_ns = time.perf_counter_ns()
     os.write(descriptor, bytes(WRITE_BYTES))
-    os.fsync(descriptor)
+    sync_file(descriptor)
     return (time.perf_counter_ns() - began_ns) / 1e6

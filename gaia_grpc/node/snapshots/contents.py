@@ -12,7 +12,7 @@ from gaia.command.v1 import access_record_pb2, snapshot_pb2
 from google.protobuf.message import DecodeError
 
 from gaia_grpc.state.base.snapshot_codec import HEADER, MAX_RECORD_BYTES
-from gaia_grpc.state.restore import damaged, read_varint
+from gaia_grpc.state.restore import damaged, read_size
 
 
 class Principal(NamedTuple):
@@ -108,7 +108,7 @@ def _records(content: Iterable[bytes]) -> Iterator[snapshot_pb2.SnapshotRecord]:
     for data in content:
         buffer += data
         start = 0
-        while (found := read_varint(buffer, start)) is not None:
+        while (found := read_size(buffer, start)) is not None:
             body, size = found
             if size > MAX_RECORD_BYTES:
                 raise damaged(f"a record of {size} bytes")

@@ -20,6 +20,7 @@ from typing import Final
 
 from gaia_grpc.common.private_files import FILE_MODE, FOLDER_MODE, write_private
 from gaia_grpc.common.shift import Shift
+from gaia_grpc.common.syncing import sync_file
 
 KEPT_SHIFTS: Final = 100
 """More than the cluster remembers."""
@@ -51,7 +52,7 @@ def shift_files(folder: Path, shifts: Sequence[Shift]) -> list[Shift]:
         with os.fdopen(os.open(draft / f"{day}.jsonl", flags, FILE_MODE), "ab") as file:
             file.writelines(line for _, line in lines)
             file.flush()
-            os.fsync(file.fileno())
+            sync_file(file.fileno())
     gone = [path.name for path in old if not (draft / path.name).exists()]
     listed = {"shifts": [*done, *new][-KEPT_SHIFTS:], "gone": gone}
     write_private(draft / DONE, json.dumps(listed).encode())

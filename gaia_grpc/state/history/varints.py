@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import sys
+
+from gaia_grpc.common.wire import read_varint
+
 
 def append(target: bytearray, value: int) -> None:
     """Appends a number that is not negative."""
@@ -26,18 +30,11 @@ class Reader:
         self.place = place
 
     def take(self) -> int:
-        value = shift = 0
-        place = self.place
-        data = self._data
-        while place < len(data):
-            byte = data[place]
-            place += 1
-            value |= (byte & 0x7F) << shift
-            if byte < 0x80:
-                self.place = place
-                return value
-            shift += 7
-        raise ValueError("numbers that are cut short")
+        try:
+            self.place, value = read_varint(self._data, self.place, sys.maxsize)
+        except IndexError:
+            raise ValueError("numbers that are cut short") from None
+        return value
 
     def take_signed(self) -> int:
         """The next number of either sign."""

@@ -12,7 +12,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.testing.guard import GUARD
+from gaia_grpc.testing._child import Child
+from gaia_grpc.testing.process import PATIENCE_S
 
 WORKER, SUBSCRIBER, SENDER = "worker", "subscriber", "sender"
 RULES = {
@@ -69,27 +70,25 @@ class Program:
         environment = {key: value for key, value in os.environ.items() if key not in foreign}
         try:
             with self._output.open("wb") as output, self._errors.open("wb") as errors:
-                self._process = subprocess.Popen(
+                self._child = Child(
                     self._words,
-                    bufsize=0,
+                    {**environment, **variables, "GAIA_TASK_TYPE": self.name},
                     stdin=subprocess.PIPE,
                     stdout=output,
                     stderr=errors,
-                    env={**environment, **variables, "GAIA_TASK_TYPE": self.name},
-                    start_new_session=True,
+                    is_group=True,
                 )
         except OSError as error:
             raise ConfigError(f"can't start the {self.role} {self.command!r}: {error}") from None
-        GUARD.watch(-self._process.pid)
 
     @property
     def exit_code(self) -> int | None:
-        return self._process.poll()
+        return self._child.exit_code
 
     def write(self, line: str) -> None:
-        if self._process.stdin is not None:
+        if self._child.process.stdin is not None:
             with suppress(BrokenPipeError):  # its end is noticed elsewhere
-                self._process.stdin.write(f"{line}\n".encode())
+                self._child.process.stdin.write(f"{line}\n".encode())
 
     def lines(self) -> list[list[str]]:
         """Returns the words of each whole line of its output that begins with a number."""
@@ -104,10 +103,8 @@ class Program:
         self.broken.setdefault(rule, evidence)
 
     def send(self, number: signal.Signals) -> None:
-        with suppress(ProcessLookupError, PermissionError):  # macOS says the latter of zombies
-            os.killpg(self._process.pid, number)
+        self._child.send(number)
 
     def kill(self) -> None:
-        self.send(signal.SIGKILL)
-        self._process.communicate()
-        GUARD.forget(-self._process.pid)
+        self._child.stop(PATIENCE_S, signal.SIGKILL)
+        self._child.process.communicate()  # closes its input

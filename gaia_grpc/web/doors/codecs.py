@@ -20,6 +20,7 @@ from google.protobuf.descriptor import FieldDescriptor
 from google.protobuf.message import DecodeError, Message
 
 from gaia_grpc.common.json_requests import parse_request
+from gaia_grpc.common.wire import read_varint
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.web.doors.exchange import SMALL_BODY_BYTES
 from gaia_grpc.web.doors.refusals import too_large
@@ -78,7 +79,7 @@ class BinaryCodec:
             if len(data) > 2 * MAX_VALUES:
                 _count_values(memoryview(data), kind.DESCRIPTOR, 0)
             return kind.FromString(data)
-        except (DecodeError, IndexError):
+        except (DecodeError, IndexError, ValueError):
             text = f"the body is no {kind.DESCRIPTOR.full_name}"
             raise InvalidArgumentError(text, reason="BAD_MESSAGE") from None
 
@@ -122,9 +123,9 @@ def _count_values(data: memoryview, described: Any, count: int) -> int:
     """Adds the texts and messages in a binary message to `count`; raises if they are too many."""
     place = 0
     while place < len(data):
-        tag, place = _varint(data, place)
+        place, tag = read_varint(data, place)
         if tag & 7 == _VARINT:
-            place = _varint(data, place)[1]
+            place = read_varint(data, place)[0]
         elif tag & 7 in _FIXED_BYTES:
             place += _FIXED_BYTES[tag & 7]
         elif tag & 7 != _WITH_LENGTH or tag >= 1 << 32:
@@ -132,22 +133,12 @@ def _count_values(data: memoryview, described: Any, count: int) -> int:
         elif (count := count + 1) > MAX_VALUES:
             raise too_large(MAX_VALUES, "values")
         else:
-            length, place = _varint(data, place)
+            place, length = read_varint(data, place)
             field = described.fields_by_number.get(tag >> 3)
             if field is not None and field.message_type is not None:
                 count = _count_values(data[place : place + length], field.message_type, count)
             place += length
     return count
-
-
-def _varint(data: memoryview, place: int) -> tuple[int, int]:
-    """Returns the number at a place, and the place after it."""
-    number = 0
-    for size in range(10):
-        number |= (data[place + size] & 0x7F) << 7 * size
-        if data[place + size] < 0x80:
-            return number, place + size + 1
-    raise DecodeError
 
 
 # --- the short way

@@ -212,12 +212,12 @@ def sizes(encoded: bytes) -> None:
     """Prints the bytes of each section."""
     from gaia.command.v1 import snapshot_pb2
 
-    from gaia_grpc.state.restore import read_varint
+    from gaia_grpc.state.restore import read_size
 
     totals: dict[str, list[int]] = {}
     place = 0
     while place < len(encoded):
-        found = read_varint(encoded, place)
+        found = read_size(encoded, place)
         assert found is not None
         start, size = found
         place = start + size

@@ -15,7 +15,7 @@ from gaia.metrics.v1 import metrics_pb2
 from gaia_grpc.common.wire import varint
 from gaia_grpc.errors import StorageDamagedError
 from gaia_grpc.state.metrics import sources
-from gaia_grpc.state.restore import read_varint
+from gaia_grpc.state.restore import read_size
 from gaia_grpc.state.windows import timelines
 from gaia_grpc.state.windows.codec import add_piece, decode_window, encode_window
 from gaia_grpc.state.windows.student_window import StudentWindow
@@ -162,7 +162,7 @@ class Damage:
         self.frames = []
         place = 0
         while place < len(snapshot):
-            found = read_varint(snapshot, place)
+            found = read_size(snapshot, place)
             assert found is not None
             start, size = found
             place = start + size

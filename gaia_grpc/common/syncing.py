@@ -1,0 +1,29 @@
+"""Writes an open file through to the disk, so that it survives a power cut."""
+
+from __future__ import annotations
+
+import errno
+import os
+import sys
+from typing import Final
+
+_NO_FULL_SYNC: Final = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EINVAL)
+"""The errors of file systems that lack F_FULLFSYNC, such as SMB shares."""
+
+
+def sync_file(descriptor: int, *, only_data: bool = False) -> None:
+    """Raises `OSError`. With `only_data`, the file's times and rights may be lost."""
+    if sys.platform == "darwin":
+        import fcntl  # Windows lacks it, and the SDK runs there
+
+        try:
+            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)  # `fsync` only reaches the drive's cache
+        except OSError as error:
+            # After a real failure, a second sync could report success for lost data.
+            if error.errno not in _NO_FULL_SYNC:
+                raise
+            os.fsync(descriptor)
+    elif only_data and hasattr(os, "fdatasync"):
+        os.fdatasync(descriptor)
+    else:
+        os.fsync(descriptor)
