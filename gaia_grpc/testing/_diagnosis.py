@@ -74,7 +74,7 @@ def _wait_for_stacks(peer: ServerProcess, offset: int, deadline: float) -> str:
             if "most recent call first" in text:
                 return f"{text}Its main thread ran no Python code for {STACKS_TIMEOUT_S:g} s."
             return (
-                "printed no stacks: it is starting, stopped by a signal, of an older release, or "
+                "printed no stacks: it is starting, stopped by a signal, or "
                 f"stuck while it holds the GIL. `py-spy dump --pid {peer.pid}` shows them too"
             )
         time.sleep(POLL_S)

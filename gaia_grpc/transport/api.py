@@ -245,7 +245,7 @@ class InboundHandler(Protocol):
         """Notes the sender's introduction, with its feature level and software version.
 
         Called after each `accepts` that returned None, for both directions: a peer that accepts our
-        stream introduces itself too. (Peers of the first release do not.)
+        stream introduces itself too.
         """
         ...
 

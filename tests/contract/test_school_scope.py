@@ -67,7 +67,7 @@ RESTRICTED_COMMANDS = {
 SHARED_READS = {
     "": "status",
     "locks": "list get",
-    "sessions": "list watch get scores score",
+    "sessions": "list watch get score",
     "tasks": "list watch explain get wait output stats check",
     "tasks policy": "list",
 }

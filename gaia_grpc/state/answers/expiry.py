@@ -100,8 +100,6 @@ class Expiry:
 
     def dates(self, record: QuestionSet) -> QuestionSet:
         """Returns a message that has only the times of a set's next deletions."""
-        if self._context.feature_level < RESULTS_LEVEL:
-            return QuestionSet()
         numbers = self._store.room(record.classroom_id).by_set.get(record.set_id, ())
         return QuestionSet(
             answers_expire_ms=self.answer_end_ms(self._first_seen_ms(numbers)),

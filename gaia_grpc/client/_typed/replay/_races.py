@@ -2,8 +2,8 @@
 
 Without a sleep or signal, the cluster wakes a flow once all its maps have ended, and `Order` then
 returns them by the time of their ends. So a call that follows the earlier of two maps begins late,
-and may wrongly lose against the other one. Below feature level 30, or without a free worker, the
-same happens to a call that follows a timer.
+and may wrongly lose against the other one. Without a free worker, the same happens to a call that
+follows a timer.
 """
 
 from __future__ import annotations

@@ -45,10 +45,9 @@ function Create({ socket, state, go }) {
     document.title = words.newClass;
     return followClasses(socket);
   }, []);
-  const may = /** @type {{ sets: boolean, own_classes: boolean } | null} */ (allowed.value);
+  const may = /** @type {{ own_classes: boolean } | null} */ (allowed.value);
   if (!may) return html`<${NotYet} state=${state} />`;
-  if (!may.own_classes)
-    return html`<${NotYet} state=${state} refusal=${{ reason: may.sets ? "OWN_CLASSES_OFF" : "FEATURE_LEVEL" }} />`;
+  if (!may.own_classes) return html`<${NotYet} state=${state} refusal=${{ reason: "OWN_CLASSES_OFF" }} />`;
   const count = field.last.names?.length ?? 0;
   /** @param {FormEvent<{ title: HTMLInputElement }>} event */
   const save = async (event) => {

@@ -123,8 +123,7 @@ class MetricsServiceServicer(object):
         """GetHistory reads past windows, which follow one another without overlap. Each is metrics.window
         (5 minutes) long and starts at a multiple of that length. Windows are kept for
         metrics.history_retention (8 h), or for a type's own time in metrics.type_retention. A window
-        is listed from its end on, if it has measurements. FAILED_PRECONDITION in a cluster below
-        feature level 3.
+        is listed from its end on, if it has measurements.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -56,8 +56,7 @@ class MetricsServiceStub:
     """GetHistory reads past windows, which follow one another without overlap. Each is metrics.window
     (5 minutes) long and starts at a multiple of that length. Windows are kept for
     metrics.history_retention (8 h), or for a type's own time in metrics.type_retention. A window
-    is listed from its end on, if it has measurements. FAILED_PRECONDITION in a cluster below
-    feature level 3.
+    is listed from its end on, if it has measurements.
     """
     ListDetectorInputs: _grpc.UnaryUnaryMultiCallable[_metrics_pb2.ListDetectorInputsRequest, _metrics_pb2.ListDetectorInputsResponse]
     """ListDetectorInputs reads the detector's inputs for a classroom, in steps of 5 s, for as long as
@@ -97,8 +96,7 @@ class MetricsServiceAsyncStub(MetricsServiceStub):
     """GetHistory reads past windows, which follow one another without overlap. Each is metrics.window
     (5 minutes) long and starts at a multiple of that length. Windows are kept for
     metrics.history_retention (8 h), or for a type's own time in metrics.type_retention. A window
-    is listed from its end on, if it has measurements. FAILED_PRECONDITION in a cluster below
-    feature level 3.
+    is listed from its end on, if it has measurements.
     """
     ListDetectorInputs: _aio.UnaryUnaryMultiCallable[_metrics_pb2.ListDetectorInputsRequest, _metrics_pb2.ListDetectorInputsResponse]  # type: ignore[assignment]
     """ListDetectorInputs reads the detector's inputs for a classroom, in steps of 5 s, for as long as
@@ -160,8 +158,7 @@ class MetricsServiceServicer:
         """GetHistory reads past windows, which follow one another without overlap. Each is metrics.window
         (5 minutes) long and starts at a multiple of that length. Windows are kept for
         metrics.history_retention (8 h), or for a type's own time in metrics.type_retention. A window
-        is listed from its end on, if it has measurements. FAILED_PRECONDITION in a cluster below
-        feature level 3.
+        is listed from its end on, if it has measurements.
         """
 
     def ListDetectorInputs(

@@ -24,7 +24,7 @@ _sym_db = _symbol_database.Default()
 
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x17gaia/raft/v1/raft.proto\x12\x0cgaia.raft.v1\"\xf5\x01\n\x05Hello\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\x14\n\x0c\x66rom_node_id\x18\x02 \x01(\t\x12\x16\n\x0e\x66rom_peer_uuid\x18\x03 \x01(\t\x12\x12\n\nto_node_id\x18\x04 \x01(\t\x12\x14\n\x0cto_peer_uuid\x18\x05 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x06 \x01(\t\x12\x15\n\rfeature_level\x18\x07 \x01(\r\x12\x18\n\x10software_version\x18\x08 \x01(\t\x12\x1b\n\x13\x63onfiguration_index\x18\t \x01(\x03\x12\x1a\n\x12\x63onfiguration_term\x18\n \x01(\x03\"Y\n\x05\x45ntry\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\r\n\x05index\x18\x02 \x01(\x03\x12%\n\x04kind\x18\x03 \x01(\x0e\x32\x17.gaia.raft.v1.EntryKind\x12\x0c\n\x04\x64\x61ta\x18\x04 \x01(\x0c\"\x85\x01\n\x06Member\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x11\n\tpeer_uuid\x18\x02 \x01(\t\x12\x14\n\x0cpeer_address\x18\x03 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x04 \x01(\t\x12\x0f\n\x07learner\x18\x05 \x01(\x08\x12\x18\n\x10\x66ormer_addresses\x18\x06 \x03(\t\"J\n\rConfiguration\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12%\n\x07members\x18\x02 \x03(\x0b\x32\x14.gaia.raft.v1.Member\"\xa4\x01\n\x12RequestVoteRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x16\n\x0elast_log_index\x18\x03 \x01(\x03\x12\x15\n\rlast_log_term\x18\x04 \x01(\x03\x12\x10\n\x08pre_vote\x18\x05 \x01(\x08\x12\x1b\n\x13leadership_transfer\x18\x06 \x01(\x08\"K\n\x13RequestVoteResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x14\n\x0cvote_granted\x18\x02 \x01(\x08\x12\x10\n\x08pre_vote\x18\x03 \x01(\x08\"\xa5\x02\n\x14\x41ppendEntriesRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x1a\n\x12previous_log_index\x18\x03 \x01(\x03\x12\x19\n\x11previous_log_term\x18\x04 \x01(\x03\x12$\n\x07\x65ntries\x18\x05 \x03(\x0b\x32\x13.gaia.raft.v1.Entry\x12\x15\n\rleader_commit\x18\x06 \x01(\x03\x12\r\n\x05round\x18\x07 \x01(\x03\x12\x0f\n\x07\x63losing\x18\x08 \x01(\x08\x12\x33\n\x0estate_checksum\x18\t \x01(\x0b\x32\x1b.gaia.raft.v1.StateChecksum\x12\x12\n\nlost_index\x18\n \x01(\x03\"2\n\rStateChecksum\x12\r\n\x05index\x18\x01 \x01(\x03\x12\x12\n\nstate_hash\x18\x02 \x01(\x0c\"\x99\x01\n\x15\x41ppendEntriesResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x0f\n\x07success\x18\x02 \x01(\x08\x12\x13\n\x0bmatch_index\x18\x03 \x01(\x03\x12\x16\n\x0erejected_index\x18\x04 \x01(\x03\x12\x12\n\nhint_index\x18\x05 \x01(\x03\x12\x11\n\thint_term\x18\x06 \x01(\x03\x12\r\n\x05round\x18\x07 \x01(\x03\"\xba\x02\n\x16InstallSnapshotRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x1b\n\x13last_included_index\x18\x03 \x01(\x03\x12\x1a\n\x12last_included_term\x18\x04 \x01(\x03\x12\x36\n\rconfiguration\x18\x05 \x01(\x0b\x32\x1b.gaia.raft.v1.ConfigurationB\x02\x18\x01\x12\x18\n\x10total_size_bytes\x18\x06 \x01(\x03\x12\x0e\n\x06sha256\x18\x07 \x01(\x0c\x12\x14\n\x0coffset_bytes\x18\x08 \x01(\x03\x12\x0c\n\x04\x64\x61ta\x18\t \x01(\x0c\x12\r\n\x05\x63rc32\x18\n \x01(\r\x12 \n\x18serialized_configuration\x18\x0b \x01(\x0c\"U\n\x17InstallSnapshotResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x19\n\x11stored_size_bytes\x18\x02 \x01(\x03\x12\x11\n\tinstalled\x18\x03 \x01(\x08\"E\n\x11TimeoutNowRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\"\"\n\x12TimeoutNowResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\"`\n\x0e\x46orwardRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12*\n\x05\x63\x61lls\x18\x02 \x03(\x0b\x32\x1b.gaia.raft.v1.ForwardedCall\"\xbd\x01\n\rForwardedCall\x12\x0f\n\x07\x63\x61ll_id\x18\x01 \x01(\x03\x12\x12\n\ntimeout_ms\x18\x02 \x01(\x03\x12\x11\n\x07\x63ommand\x18\x03 \x01(\x0cH\x00\x12\x31\n\nread_index\x18\x04 \x01(\x0b\x32\x1b.gaia.raft.v1.ReadIndexCallH\x00\x12\x39\n\x0e\x63hange_members\x18\x05 \x01(\x0b\x32\x1f.gaia.raft.v1.ChangeMembersCallH\x00\x42\x06\n\x04\x62ody\"\x0f\n\rReadIndexCall\"]\n\x11\x43hangeMembersCall\x12\x0e\n\x06remove\x18\x01 \x01(\x08\x12\x0f\n\x07node_id\x18\x02 \x01(\t\x12\x11\n\tpeer_uuid\x18\x03 \x01(\t\x12\x14\n\x0cpeer_address\x18\x04 \x01(\t\"C\n\x0f\x46orwardResponse\x12\x30\n\x08outcomes\x18\x01 \x03(\x0b\x32\x1e.gaia.raft.v1.ForwardedOutcome\"\xc1\x01\n\x10\x46orwardedOutcome\x12\x0f\n\x07\x63\x61ll_id\x18\x01 \x01(\x03\x12/\n\x07\x61pplied\x18\x02 \x01(\x0b\x32\x1c.gaia.raft.v1.AppliedCommandH\x00\x12\x32\n\nread_index\x18\x03 \x01(\x0b\x32\x1c.gaia.raft.v1.ReadIndexGrantH\x00\x12/\n\x07\x66\x61ilure\x18\x04 \x01(\x0b\x32\x1c.gaia.raft.v1.ForwardFailureH\x00\x42\x06\n\x04\x62ody\"=\n\x0e\x41ppliedCommand\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\r\n\x05index\x18\x02 \x01(\x03\x12\x0e\n\x06result\x18\x03 \x01(\x0c\"3\n\x0eReadIndexGrant\x12\r\n\x05index\x18\x01 \x01(\x03\x12\x12\n\nelapsed_ms\x18\x02 \x01(\x03\"\\\n\x0e\x46orwardFailure\x12\x0e\n\x06reason\x18\x01 \x01(\t\x12\x0f\n\x07message\x18\x02 \x01(\t\x12\x11\n\tleader_id\x18\x03 \x01(\t\x12\x16\n\x0eretry_after_ms\x18\x04 \x01(\x03\"\x95\x01\n\x0fIdentifyRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x11\n\tpeer_uuid\x18\x02 \x01(\t\x12.\n\x0clisted_peers\x18\x03 \x03(\x0b\x32\x18.gaia.raft.v1.ListedPeer\x12.\n\x08settings\x18\x04 \x03(\x0b\x32\x1c.gaia.raft.v1.InitialSetting\"3\n\nListedPeer\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x14\n\x0cpeer_address\x18\x02 \x01(\t\"-\n\x0eInitialSetting\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t\"\x85\x03\n\x10IdentifyResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x11\n\tpeer_uuid\x18\x02 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x03 \x01(\t\x12\r\n\x05\x65mpty\x18\x04 \x01(\x08\x12\x15\n\rbootstrapping\x18\x05 \x01(\x08\x12.\n\x0clisted_peers\x18\x06 \x03(\x0b\x32\x18.gaia.raft.v1.ListedPeer\x12.\n\x08settings\x18\x07 \x03(\x0b\x32\x1c.gaia.raft.v1.InitialSetting\x12(\n\x08\x66ounding\x18\x08 \x01(\x0b\x32\x16.gaia.raft.v1.Founding\x12\x15\n\rfeature_level\x18\t \x01(\r\x12\x18\n\x10software_version\x18\n \x01(\t\x12\x0f\n\x07wall_ms\x18\x0b \x01(\x03\x12\x1a\n\x12memory_limit_bytes\x18\x0c \x01(\x03\x12\x11\n\tdisk_full\x18\r \x01(\x08\x12\x14\n\x0cout_of_space\x18\x0e \x01(\x08\"k\n\x08\x46ounding\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12%\n\x07members\x18\x02 \x03(\x0b\x32\x14.gaia.raft.v1.Member\x12$\n\x07\x65ntries\x18\x03 \x03(\x0b\x32\x13.gaia.raft.v1.Entry\"D\n\x16\x41ppointOperatorRequest\x12\x14\n\x0cprincipal_id\x18\x01 \x01(\t\x12\x14\n\x0ctoken_sha256\x18\x02 \x01(\x0c\"3\n\x17\x41ppointOperatorResponse\x12\x18\n\x10\x63lient_addresses\x18\x01 \x03(\t\"\x8e\x02\n\x13ReplicaAnnouncement\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\x0f\n\x07node_id\x18\x02 \x01(\t\x12\x11\n\tpeer_uuid\x18\x03 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x04 \x01(\t\x12\x15\n\rfeature_level\x18\x05 \x01(\r\x12\x18\n\x10software_version\x18\x06 \x01(\t\x12,\n\x07\x61pplied\x18\x07 \x01(\x0b\x32\x1b.gaia.raft.v1.StateChecksum\x12\x0f\n\x07leaving\x18\x08 \x01(\x08\x12\x0e\n\x06\x64\x61mage\x18\t \x01(\t\x12\x16\n\x0esnapshot_index\x18\n \x01(\x03\x12\x0f\n\x07wall_ms\x18\x0b \x01(\x03*r\n\tEntryKind\x12\x1a\n\x16\x45NTRY_KIND_UNSPECIFIED\x10\x00\x12\x13\n\x0f\x45NTRY_KIND_NOOP\x10\x01\x12\x16\n\x12\x45NTRY_KIND_COMMAND\x10\x02\x12\x1c\n\x18\x45NTRY_KIND_CONFIGURATION\x10\x03\x32\x89\x04\n\x0bRaftService\x12R\n\x0bRequestVote\x12 .gaia.raft.v1.RequestVoteRequest\x1a!.gaia.raft.v1.RequestVoteResponse\x12\\\n\rAppendEntries\x12\".gaia.raft.v1.AppendEntriesRequest\x1a#.gaia.raft.v1.AppendEntriesResponse(\x01\x30\x01\x12`\n\x0fInstallSnapshot\x12$.gaia.raft.v1.InstallSnapshotRequest\x1a%.gaia.raft.v1.InstallSnapshotResponse(\x01\x12O\n\nTimeoutNow\x12\x1f.gaia.raft.v1.TimeoutNowRequest\x1a .gaia.raft.v1.TimeoutNowResponse\x12J\n\x07\x46orward\x12\x1c.gaia.raft.v1.ForwardRequest\x1a\x1d.gaia.raft.v1.ForwardResponse(\x01\x30\x01\x12I\n\x08Identify\x12\x1d.gaia.raft.v1.IdentifyRequest\x1a\x1e.gaia.raft.v1.IdentifyResponse2q\n\x0fRecoveryService\x12^\n\x0f\x41ppointOperator\x12$.gaia.raft.v1.AppointOperatorRequest\x1a%.gaia.raft.v1.AppointOperatorResponseB\x15Z\x13gaia/raft/v1;raftv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x17gaia/raft/v1/raft.proto\x12\x0cgaia.raft.v1\"\xf5\x01\n\x05Hello\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\x14\n\x0c\x66rom_node_id\x18\x02 \x01(\t\x12\x16\n\x0e\x66rom_peer_uuid\x18\x03 \x01(\t\x12\x12\n\nto_node_id\x18\x04 \x01(\t\x12\x14\n\x0cto_peer_uuid\x18\x05 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x06 \x01(\t\x12\x15\n\rfeature_level\x18\x07 \x01(\r\x12\x18\n\x10software_version\x18\x08 \x01(\t\x12\x1b\n\x13\x63onfiguration_index\x18\t \x01(\x03\x12\x1a\n\x12\x63onfiguration_term\x18\n \x01(\x03\"Y\n\x05\x45ntry\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\r\n\x05index\x18\x02 \x01(\x03\x12%\n\x04kind\x18\x03 \x01(\x0e\x32\x17.gaia.raft.v1.EntryKind\x12\x0c\n\x04\x64\x61ta\x18\x04 \x01(\x0c\"\x85\x01\n\x06Member\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x11\n\tpeer_uuid\x18\x02 \x01(\t\x12\x14\n\x0cpeer_address\x18\x03 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x04 \x01(\t\x12\x0f\n\x07learner\x18\x05 \x01(\x08\x12\x18\n\x10\x66ormer_addresses\x18\x06 \x03(\t\"J\n\rConfiguration\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12%\n\x07members\x18\x02 \x03(\x0b\x32\x14.gaia.raft.v1.Member\"\xa4\x01\n\x12RequestVoteRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x16\n\x0elast_log_index\x18\x03 \x01(\x03\x12\x15\n\rlast_log_term\x18\x04 \x01(\x03\x12\x10\n\x08pre_vote\x18\x05 \x01(\x08\x12\x1b\n\x13leadership_transfer\x18\x06 \x01(\x08\"K\n\x13RequestVoteResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x14\n\x0cvote_granted\x18\x02 \x01(\x08\x12\x10\n\x08pre_vote\x18\x03 \x01(\x08\"\xa5\x02\n\x14\x41ppendEntriesRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x1a\n\x12previous_log_index\x18\x03 \x01(\x03\x12\x19\n\x11previous_log_term\x18\x04 \x01(\x03\x12$\n\x07\x65ntries\x18\x05 \x03(\x0b\x32\x13.gaia.raft.v1.Entry\x12\x15\n\rleader_commit\x18\x06 \x01(\x03\x12\r\n\x05round\x18\x07 \x01(\x03\x12\x0f\n\x07\x63losing\x18\x08 \x01(\x08\x12\x33\n\x0estate_checksum\x18\t \x01(\x0b\x32\x1b.gaia.raft.v1.StateChecksum\x12\x12\n\nlost_index\x18\n \x01(\x03\"2\n\rStateChecksum\x12\r\n\x05index\x18\x01 \x01(\x03\x12\x12\n\nstate_hash\x18\x02 \x01(\x0c\"\x99\x01\n\x15\x41ppendEntriesResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x0f\n\x07success\x18\x02 \x01(\x08\x12\x13\n\x0bmatch_index\x18\x03 \x01(\x03\x12\x16\n\x0erejected_index\x18\x04 \x01(\x03\x12\x12\n\nhint_index\x18\x05 \x01(\x03\x12\x11\n\thint_term\x18\x06 \x01(\x03\x12\r\n\x05round\x18\x07 \x01(\x03\"\x88\x02\n\x16InstallSnapshotRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x1b\n\x13last_included_index\x18\x03 \x01(\x03\x12\x1a\n\x12last_included_term\x18\x04 \x01(\x03\x12\x18\n\x10total_size_bytes\x18\x06 \x01(\x03\x12\x0e\n\x06sha256\x18\x07 \x01(\x0c\x12\x14\n\x0coffset_bytes\x18\x08 \x01(\x03\x12\x0c\n\x04\x64\x61ta\x18\t \x01(\x0c\x12\r\n\x05\x63rc32\x18\n \x01(\r\x12 \n\x18serialized_configuration\x18\x0b \x01(\x0cJ\x04\x08\x05\x10\x06\"U\n\x17InstallSnapshotResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\x19\n\x11stored_size_bytes\x18\x02 \x01(\x03\x12\x11\n\tinstalled\x18\x03 \x01(\x08\"E\n\x11TimeoutNowRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12\x0c\n\x04term\x18\x02 \x01(\x03\"\"\n\x12TimeoutNowResponse\x12\x0c\n\x04term\x18\x01 \x01(\x03\"`\n\x0e\x46orwardRequest\x12\"\n\x05hello\x18\x01 \x01(\x0b\x32\x13.gaia.raft.v1.Hello\x12*\n\x05\x63\x61lls\x18\x02 \x03(\x0b\x32\x1b.gaia.raft.v1.ForwardedCall\"\xbd\x01\n\rForwardedCall\x12\x0f\n\x07\x63\x61ll_id\x18\x01 \x01(\x03\x12\x12\n\ntimeout_ms\x18\x02 \x01(\x03\x12\x11\n\x07\x63ommand\x18\x03 \x01(\x0cH\x00\x12\x31\n\nread_index\x18\x04 \x01(\x0b\x32\x1b.gaia.raft.v1.ReadIndexCallH\x00\x12\x39\n\x0e\x63hange_members\x18\x05 \x01(\x0b\x32\x1f.gaia.raft.v1.ChangeMembersCallH\x00\x42\x06\n\x04\x62ody\"\x0f\n\rReadIndexCall\"]\n\x11\x43hangeMembersCall\x12\x0e\n\x06remove\x18\x01 \x01(\x08\x12\x0f\n\x07node_id\x18\x02 \x01(\t\x12\x11\n\tpeer_uuid\x18\x03 \x01(\t\x12\x14\n\x0cpeer_address\x18\x04 \x01(\t\"C\n\x0f\x46orwardResponse\x12\x30\n\x08outcomes\x18\x01 \x03(\x0b\x32\x1e.gaia.raft.v1.ForwardedOutcome\"\xc1\x01\n\x10\x46orwardedOutcome\x12\x0f\n\x07\x63\x61ll_id\x18\x01 \x01(\x03\x12/\n\x07\x61pplied\x18\x02 \x01(\x0b\x32\x1c.gaia.raft.v1.AppliedCommandH\x00\x12\x32\n\nread_index\x18\x03 \x01(\x0b\x32\x1c.gaia.raft.v1.ReadIndexGrantH\x00\x12/\n\x07\x66\x61ilure\x18\x04 \x01(\x0b\x32\x1c.gaia.raft.v1.ForwardFailureH\x00\x42\x06\n\x04\x62ody\"=\n\x0e\x41ppliedCommand\x12\x0c\n\x04term\x18\x01 \x01(\x03\x12\r\n\x05index\x18\x02 \x01(\x03\x12\x0e\n\x06result\x18\x03 \x01(\x0c\"3\n\x0eReadIndexGrant\x12\r\n\x05index\x18\x01 \x01(\x03\x12\x12\n\nelapsed_ms\x18\x02 \x01(\x03\"\\\n\x0e\x46orwardFailure\x12\x0e\n\x06reason\x18\x01 \x01(\t\x12\x0f\n\x07message\x18\x02 \x01(\t\x12\x11\n\tleader_id\x18\x03 \x01(\t\x12\x16\n\x0eretry_after_ms\x18\x04 \x01(\x03\"\x95\x01\n\x0fIdentifyRequest\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x11\n\tpeer_uuid\x18\x02 \x01(\t\x12.\n\x0clisted_peers\x18\x03 \x03(\x0b\x32\x18.gaia.raft.v1.ListedPeer\x12.\n\x08settings\x18\x04 \x03(\x0b\x32\x1c.gaia.raft.v1.InitialSetting\"3\n\nListedPeer\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x14\n\x0cpeer_address\x18\x02 \x01(\t\"-\n\x0eInitialSetting\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\r\n\x05value\x18\x02 \x01(\t\"\x85\x03\n\x10IdentifyResponse\x12\x0f\n\x07node_id\x18\x01 \x01(\t\x12\x11\n\tpeer_uuid\x18\x02 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x03 \x01(\t\x12\r\n\x05\x65mpty\x18\x04 \x01(\x08\x12\x15\n\rbootstrapping\x18\x05 \x01(\x08\x12.\n\x0clisted_peers\x18\x06 \x03(\x0b\x32\x18.gaia.raft.v1.ListedPeer\x12.\n\x08settings\x18\x07 \x03(\x0b\x32\x1c.gaia.raft.v1.InitialSetting\x12(\n\x08\x66ounding\x18\x08 \x01(\x0b\x32\x16.gaia.raft.v1.Founding\x12\x15\n\rfeature_level\x18\t \x01(\r\x12\x18\n\x10software_version\x18\n \x01(\t\x12\x0f\n\x07wall_ms\x18\x0b \x01(\x03\x12\x1a\n\x12memory_limit_bytes\x18\x0c \x01(\x03\x12\x11\n\tdisk_full\x18\r \x01(\x08\x12\x14\n\x0cout_of_space\x18\x0e \x01(\x08\"k\n\x08\x46ounding\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12%\n\x07members\x18\x02 \x03(\x0b\x32\x14.gaia.raft.v1.Member\x12$\n\x07\x65ntries\x18\x03 \x03(\x0b\x32\x13.gaia.raft.v1.Entry\"D\n\x16\x41ppointOperatorRequest\x12\x14\n\x0cprincipal_id\x18\x01 \x01(\t\x12\x14\n\x0ctoken_sha256\x18\x02 \x01(\x0c\"3\n\x17\x41ppointOperatorResponse\x12\x18\n\x10\x63lient_addresses\x18\x01 \x03(\t\"\x8e\x02\n\x13ReplicaAnnouncement\x12\x12\n\ncluster_id\x18\x01 \x01(\t\x12\x0f\n\x07node_id\x18\x02 \x01(\t\x12\x11\n\tpeer_uuid\x18\x03 \x01(\t\x12\x16\n\x0e\x63lient_address\x18\x04 \x01(\t\x12\x15\n\rfeature_level\x18\x05 \x01(\r\x12\x18\n\x10software_version\x18\x06 \x01(\t\x12,\n\x07\x61pplied\x18\x07 \x01(\x0b\x32\x1b.gaia.raft.v1.StateChecksum\x12\x0f\n\x07leaving\x18\x08 \x01(\x08\x12\x0e\n\x06\x64\x61mage\x18\t \x01(\t\x12\x16\n\x0esnapshot_index\x18\n \x01(\x03\x12\x0f\n\x07wall_ms\x18\x0b \x01(\x03*r\n\tEntryKind\x12\x1a\n\x16\x45NTRY_KIND_UNSPECIFIED\x10\x00\x12\x13\n\x0f\x45NTRY_KIND_NOOP\x10\x01\x12\x16\n\x12\x45NTRY_KIND_COMMAND\x10\x02\x12\x1c\n\x18\x45NTRY_KIND_CONFIGURATION\x10\x03\x32\x89\x04\n\x0bRaftService\x12R\n\x0bRequestVote\x12 .gaia.raft.v1.RequestVoteRequest\x1a!.gaia.raft.v1.RequestVoteResponse\x12\\\n\rAppendEntries\x12\".gaia.raft.v1.AppendEntriesRequest\x1a#.gaia.raft.v1.AppendEntriesResponse(\x01\x30\x01\x12`\n\x0fInstallSnapshot\x12$.gaia.raft.v1.InstallSnapshotRequest\x1a%.gaia.raft.v1.InstallSnapshotResponse(\x01\x12O\n\nTimeoutNow\x12\x1f.gaia.raft.v1.TimeoutNowRequest\x1a .gaia.raft.v1.TimeoutNowResponse\x12J\n\x07\x46orward\x12\x1c.gaia.raft.v1.ForwardRequest\x1a\x1d.gaia.raft.v1.ForwardResponse(\x01\x30\x01\x12I\n\x08Identify\x12\x1d.gaia.raft.v1.IdentifyRequest\x1a\x1e.gaia.raft.v1.IdentifyResponse2q\n\x0fRecoveryService\x12^\n\x0f\x41ppointOperator\x12$.gaia.raft.v1.AppointOperatorRequest\x1a%.gaia.raft.v1.AppointOperatorResponseB\x15Z\x13gaia/raft/v1;raftv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -32,10 +32,8 @@ _builder.BuildTopDescriptorsAndMessages(DESCRIPTOR, 'gaia.raft.v1.raft_pb2', _gl
 if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\023gaia/raft/v1;raftv1'
-  _globals['_INSTALLSNAPSHOTREQUEST'].fields_by_name['configuration']._loaded_options = None
-  _globals['_INSTALLSNAPSHOTREQUEST'].fields_by_name['configuration']._serialized_options = b'\030\001'
-  _globals['_ENTRYKIND']._serialized_start=3877
-  _globals['_ENTRYKIND']._serialized_end=3991
+  _globals['_ENTRYKIND']._serialized_start=3827
+  _globals['_ENTRYKIND']._serialized_end=3941
   _globals['_HELLO']._serialized_start=42
   _globals['_HELLO']._serialized_end=287
   _globals['_ENTRY']._serialized_start=289
@@ -55,49 +53,49 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_APPENDENTRIESRESPONSE']._serialized_start=1185
   _globals['_APPENDENTRIESRESPONSE']._serialized_end=1338
   _globals['_INSTALLSNAPSHOTREQUEST']._serialized_start=1341
-  _globals['_INSTALLSNAPSHOTREQUEST']._serialized_end=1655
-  _globals['_INSTALLSNAPSHOTRESPONSE']._serialized_start=1657
-  _globals['_INSTALLSNAPSHOTRESPONSE']._serialized_end=1742
-  _globals['_TIMEOUTNOWREQUEST']._serialized_start=1744
-  _globals['_TIMEOUTNOWREQUEST']._serialized_end=1813
-  _globals['_TIMEOUTNOWRESPONSE']._serialized_start=1815
-  _globals['_TIMEOUTNOWRESPONSE']._serialized_end=1849
-  _globals['_FORWARDREQUEST']._serialized_start=1851
-  _globals['_FORWARDREQUEST']._serialized_end=1947
-  _globals['_FORWARDEDCALL']._serialized_start=1950
-  _globals['_FORWARDEDCALL']._serialized_end=2139
-  _globals['_READINDEXCALL']._serialized_start=2141
-  _globals['_READINDEXCALL']._serialized_end=2156
-  _globals['_CHANGEMEMBERSCALL']._serialized_start=2158
-  _globals['_CHANGEMEMBERSCALL']._serialized_end=2251
-  _globals['_FORWARDRESPONSE']._serialized_start=2253
-  _globals['_FORWARDRESPONSE']._serialized_end=2320
-  _globals['_FORWARDEDOUTCOME']._serialized_start=2323
-  _globals['_FORWARDEDOUTCOME']._serialized_end=2516
-  _globals['_APPLIEDCOMMAND']._serialized_start=2518
-  _globals['_APPLIEDCOMMAND']._serialized_end=2579
-  _globals['_READINDEXGRANT']._serialized_start=2581
-  _globals['_READINDEXGRANT']._serialized_end=2632
-  _globals['_FORWARDFAILURE']._serialized_start=2634
-  _globals['_FORWARDFAILURE']._serialized_end=2726
-  _globals['_IDENTIFYREQUEST']._serialized_start=2729
-  _globals['_IDENTIFYREQUEST']._serialized_end=2878
-  _globals['_LISTEDPEER']._serialized_start=2880
-  _globals['_LISTEDPEER']._serialized_end=2931
-  _globals['_INITIALSETTING']._serialized_start=2933
-  _globals['_INITIALSETTING']._serialized_end=2978
-  _globals['_IDENTIFYRESPONSE']._serialized_start=2981
-  _globals['_IDENTIFYRESPONSE']._serialized_end=3370
-  _globals['_FOUNDING']._serialized_start=3372
-  _globals['_FOUNDING']._serialized_end=3479
-  _globals['_APPOINTOPERATORREQUEST']._serialized_start=3481
-  _globals['_APPOINTOPERATORREQUEST']._serialized_end=3549
-  _globals['_APPOINTOPERATORRESPONSE']._serialized_start=3551
-  _globals['_APPOINTOPERATORRESPONSE']._serialized_end=3602
-  _globals['_REPLICAANNOUNCEMENT']._serialized_start=3605
-  _globals['_REPLICAANNOUNCEMENT']._serialized_end=3875
-  _globals['_RAFTSERVICE']._serialized_start=3994
-  _globals['_RAFTSERVICE']._serialized_end=4515
-  _globals['_RECOVERYSERVICE']._serialized_start=4517
-  _globals['_RECOVERYSERVICE']._serialized_end=4630
+  _globals['_INSTALLSNAPSHOTREQUEST']._serialized_end=1605
+  _globals['_INSTALLSNAPSHOTRESPONSE']._serialized_start=1607
+  _globals['_INSTALLSNAPSHOTRESPONSE']._serialized_end=1692
+  _globals['_TIMEOUTNOWREQUEST']._serialized_start=1694
+  _globals['_TIMEOUTNOWREQUEST']._serialized_end=1763
+  _globals['_TIMEOUTNOWRESPONSE']._serialized_start=1765
+  _globals['_TIMEOUTNOWRESPONSE']._serialized_end=1799
+  _globals['_FORWARDREQUEST']._serialized_start=1801
+  _globals['_FORWARDREQUEST']._serialized_end=1897
+  _globals['_FORWARDEDCALL']._serialized_start=1900
+  _globals['_FORWARDEDCALL']._serialized_end=2089
+  _globals['_READINDEXCALL']._serialized_start=2091
+  _globals['_READINDEXCALL']._serialized_end=2106
+  _globals['_CHANGEMEMBERSCALL']._serialized_start=2108
+  _globals['_CHANGEMEMBERSCALL']._serialized_end=2201
+  _globals['_FORWARDRESPONSE']._serialized_start=2203
+  _globals['_FORWARDRESPONSE']._serialized_end=2270
+  _globals['_FORWARDEDOUTCOME']._serialized_start=2273
+  _globals['_FORWARDEDOUTCOME']._serialized_end=2466
+  _globals['_APPLIEDCOMMAND']._serialized_start=2468
+  _globals['_APPLIEDCOMMAND']._serialized_end=2529
+  _globals['_READINDEXGRANT']._serialized_start=2531
+  _globals['_READINDEXGRANT']._serialized_end=2582
+  _globals['_FORWARDFAILURE']._serialized_start=2584
+  _globals['_FORWARDFAILURE']._serialized_end=2676
+  _globals['_IDENTIFYREQUEST']._serialized_start=2679
+  _globals['_IDENTIFYREQUEST']._serialized_end=2828
+  _globals['_LISTEDPEER']._serialized_start=2830
+  _globals['_LISTEDPEER']._serialized_end=2881
+  _globals['_INITIALSETTING']._serialized_start=2883
+  _globals['_INITIALSETTING']._serialized_end=2928
+  _globals['_IDENTIFYRESPONSE']._serialized_start=2931
+  _globals['_IDENTIFYRESPONSE']._serialized_end=3320
+  _globals['_FOUNDING']._serialized_start=3322
+  _globals['_FOUNDING']._serialized_end=3429
+  _globals['_APPOINTOPERATORREQUEST']._serialized_start=3431
+  _globals['_APPOINTOPERATORREQUEST']._serialized_end=3499
+  _globals['_APPOINTOPERATORRESPONSE']._serialized_start=3501
+  _globals['_APPOINTOPERATORRESPONSE']._serialized_end=3552
+  _globals['_REPLICAANNOUNCEMENT']._serialized_start=3555
+  _globals['_REPLICAANNOUNCEMENT']._serialized_end=3825
+  _globals['_RAFTSERVICE']._serialized_start=3944
+  _globals['_RAFTSERVICE']._serialized_end=4465
+  _globals['_RECOVERYSERVICE']._serialized_start=4467
+  _globals['_RECOVERYSERVICE']._serialized_end=4580
 # @@protoc_insertion_point(module_scope)

@@ -17,11 +17,6 @@ if sys.version_info >= (3, 11):
 else:
     from typing_extensions import TypeAlias as _TypeAlias, Never as _Never
 
-if sys.version_info >= (3, 13):
-    from warnings import deprecated as _deprecated
-else:
-    from typing_extensions import deprecated as _deprecated
-
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class _EntryKind:
@@ -454,7 +449,6 @@ class InstallSnapshotRequest(_message.Message):
     TERM_FIELD_NUMBER: _builtins.int
     LAST_INCLUDED_INDEX_FIELD_NUMBER: _builtins.int
     LAST_INCLUDED_TERM_FIELD_NUMBER: _builtins.int
-    CONFIGURATION_FIELD_NUMBER: _builtins.int
     TOTAL_SIZE_BYTES_FIELD_NUMBER: _builtins.int
     SHA256_FIELD_NUMBER: _builtins.int
     OFFSET_BYTES_FIELD_NUMBER: _builtins.int
@@ -483,11 +477,6 @@ class InstallSnapshotRequest(_message.Message):
     def hello(self) -> Global___Hello:
         """Identity of the sender and the receiver."""
 
-    @_builtins.property
-    @_deprecated("""This field has been marked as deprecated using proto field options.""")
-    def configuration(self) -> Global___Configuration:
-        """Not used, since a parsed and newly serialized message may have other bytes."""
-
     def __init__(
         self,
         *,
@@ -495,7 +484,6 @@ class InstallSnapshotRequest(_message.Message):
         term: _builtins.int = ...,
         last_included_index: _builtins.int = ...,
         last_included_term: _builtins.int = ...,
-        configuration: Global___Configuration | None = ...,
         total_size_bytes: _builtins.int = ...,
         sha256: _builtins.bytes = ...,
         offset_bytes: _builtins.int = ...,
@@ -503,9 +491,9 @@ class InstallSnapshotRequest(_message.Message):
         crc32: _builtins.int = ...,
         serialized_configuration: _builtins.bytes = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["configuration", b"configuration", "hello", b"hello"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["hello", b"hello"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["configuration", b"configuration", "crc32", b"crc32", "data", b"data", "hello", b"hello", "last_included_index", b"last_included_index", "last_included_term", b"last_included_term", "offset_bytes", b"offset_bytes", "serialized_configuration", b"serialized_configuration", "sha256", b"sha256", "term", b"term", "total_size_bytes", b"total_size_bytes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["crc32", b"crc32", "data", b"data", "hello", b"hello", "last_included_index", b"last_included_index", "last_included_term", b"last_included_term", "offset_bytes", b"offset_bytes", "serialized_configuration", b"serialized_configuration", "sha256", b"sha256", "term", b"term", "total_size_bytes", b"total_size_bytes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -999,7 +987,7 @@ class IdentifyResponse(_message.Message):
     software_version: _builtins.str
     """Version of the responding peer's software, for display."""
     wall_ms: _builtins.int
-    """Its wall clock in milliseconds since 1970; 0 from older versions."""
+    """Its wall clock in milliseconds since 1970."""
     memory_limit_bytes: _builtins.int
     """Memory that its process may use, while its data directory is empty; otherwise 0."""
     disk_full: _builtins.bool
@@ -1170,7 +1158,7 @@ class ReplicaAnnouncement(_message.Message):
     snapshot_index: _builtins.int
     """Index of the newest snapshot that it knows; 0 if there is none."""
     wall_ms: _builtins.int
-    """Its wall clock in milliseconds since 1970; 0 from older versions."""
+    """Its wall clock in milliseconds since 1970."""
     @_builtins.property
     def applied(self) -> Global___StateChecksum:
         """Last entry that it applied, with the hash of its state at that index."""
