@@ -34,8 +34,8 @@ A record contains:
 - a machine set up by `gaia init`, and the release's code.
 
 Older records omit features that their release did not have. No record contains a complete exchange
-with an identity provider or an LMS. Tests compare responses at the feature level of the recorded
-release. Their leaders report no slow peer as lost.
+with an identity provider or an LMS. Tests compare responses at the level of the record, or at the
+floor. Their leaders report no slow peer as lost.
 
 To record a release:
 
@@ -53,10 +53,15 @@ To record a release:
 3. Run these commands on Linux, in a checkout of the release with its own .venv, and commit the new
    files:
 
-    python -m tests.compat.record 0.11.0    # the version; takes some minutes, and writes about 3 MB
+    python -m tests.compat.record 0.12.0    # the version; takes some minutes, and writes about 3 MB
     make proto-image                        # the contracts that `buf breaking` compares with
 
 4. Add the hashes of changed systemd units to `RELEASED_UNITS` in gaia_grpc/cli/init/adoption.py.
+5. Retire the previous floor, in one commit. Set `SERVED_LEVEL` in gaia_grpc/common/levels.py to
+   the level of this release. `python -m tests.compat.debt` then lists the gates, comments and
+   archives that must go; delete them with their tests and their words in the manual. Empty
+   `ANNOUNCED` in test_python_api.py, and name the new floor in docs/operators/upgrade.md. The
+   stored data of every release stays, and so do its rules in apply and the program of `ORACLE`.
 """
 
 from __future__ import annotations
