@@ -27,11 +27,10 @@ The main folders, with what is real and what is simulated in each:
 - year/: Three real peers in one process through a school year, with nights, holidays and restores.
   The test moves the clock. `GAIA_LONG=1` runs 240 days instead of 20, and every case of wrong
   clocks; `-rP` shows the sizes by month.
-- compat/: Data and programs of the releases 0.1.0 to 0.12.0, used with the current code. Rolling
-  upgrades, machines, JetStream cells, the commands' JSON, the recorded calls of roles and over
-  HTTP, printed links and most browser tests use the oldest and the newest release; in `make long`,
-  every release. `hosts/` runs the SDK inside Django, Celery and other programs, and starts its own
-  PostgreSQL.
+- compat/: The data of every release, and the programs of the supported ones, used with the current
+  code. Machines, JetStream cells, uneven logs, the recorded calls of roles, printed links and most
+  browser tests use the oldest and the newest release; in `make long`, every release. `hosts/` runs
+  the SDK inside Django, Celery and other programs, and starts its own PostgreSQL.
 - chaos/: Short runs of `make chaos`, on a cluster of both transports, and with a fault of each
   class on JetStream.
 - soak/: `make soak`. `make test` runs it for three minutes, before the other tests.

@@ -1,7 +1,7 @@
 """An app on the SDK of a release: `python -P released_app.py ADDRESSES FILE`.
 
 It works in rounds until its input ends, and prints a line of JSON after each. Any error ends it.
-While FILE exists, it rests between rounds. It may use only what the first release had.
+While FILE exists, it rests between rounds. It may use only what the oldest supported release had.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Today's `gaia web` reads the files and passes of a release, and answers as that release did."""
+"""Today's `gaia web` reads the files and passes of each release, and answers as the last did."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from tests.compat.doors import meaning_of, open_doors, shape_of
 from tests.compat.interface import unpack
 from tests.compat.releases import (
     HERE,
+    SUPPORTED,
     WITH_DOORS,
     WITH_SETS,
     Stored,
@@ -20,6 +21,7 @@ from tests.compat.releases import (
 from tests.support.doors import PUBLISH, batch, fetch
 
 pytestmark = pytest.mark.e2e
+with_supported = pytest.mark.parametrize("release", SUPPORTED, indirect=True, scope="module")
 with_sets = pytest.mark.parametrize("release", WITH_SETS, indirect=True, scope="module")
 # 0.4.0 is the oldest release whose devices have joined.
 with_doors = in_ci_for_oldest_and_newest("release", WITH_DOORS, "0.4.0")
@@ -67,7 +69,7 @@ async def test_an_lms_finds_the_key_that_it_knows(doors, recorded):
     assert list(differences(recorded["lti_keys"], now)) == []
 
 
-@with_doors
+@with_supported
 async def test_the_socket_has_every_topic_and_action_with_their_fields(doors, recorded):
     messages, shapes = zip(*recorded["messages"], strict=True)
     welcome, *answers = await doors.talk(messages)
@@ -80,7 +82,7 @@ async def test_the_socket_has_every_topic_and_action_with_their_fields(doors, re
     assert found == []
 
 
-@with_doors
+@with_supported
 async def test_every_route_answers_as_it_did(doors, recorded):
     found = []
     for request, then in recorded["requests"]:

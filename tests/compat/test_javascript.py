@@ -1,4 +1,4 @@
-"""Pages for the JavaScript SDK of a release keep working, with its scripts and with today's.
+"""The scripts of a supported release keep working, and what any release stored is delivered.
 
 A release's own script fills the browser's storage, so that is exactly what the release stored.
 """
@@ -22,6 +22,7 @@ from tests.compat.interface import unpack
 from tests.compat.releases import (
     HERE,
     NEWEST,
+    SUPPORTED,
     WITH_DEVICES,
     WITH_DOORS,
     WITH_LINKS,
@@ -76,6 +77,7 @@ def in_ci_once_for_equal_scripts():
 
 
 with_each_script = in_ci_once_for_equal_scripts()
+with_supported = pytest.mark.parametrize("folder", SUPPORTED, indirect=True, scope="module")
 
 
 @pytest.fixture(scope="module", params=WITH_DOORS)
@@ -148,7 +150,7 @@ async def test_a_secret_file_keeps_its_tokens(lesson, folder):
     assert statuses == [200, 403]
 
 
-@with_each_script
+@with_supported
 async def test_every_exported_name_and_member_is_there(lesson, sdk):
     found = {}
     for age, scripts in sdk.items():
@@ -159,16 +161,16 @@ async def test_every_exported_name_and_member_is_there(lesson, sdk):
     assert found["then"] - found["now"] == set()
 
 
-@in_ci_for_oldest_and_newest("folder", WITH_DOORS)
-async def test_a_script_from_before_time_slots_keeps_its_timer(lesson, sdk, folder):
+@with_supported
+async def test_the_script_of_a_release_follows_its_time_slot(lesson, sdk):
     page = await open_page(lesson, sdk["then"])
     in_ms, every_ms, wait_ms = await timer_after_a_turn(page)
-    has_slots = "Gaia-Turn" in (folder / "sdk/gaia.js").read_text("utf-8")
-    assert wait_ms == ((in_ms or every_ms) if has_slots else 1_000)
+    assert wait_ms == (in_ms or every_ms)
     await flush(page)
     assert (await lesson.counts(lesson.ana))["key"] == 1
 
 
+@with_supported
 async def test_every_exported_type_is_there(folder):
     def exported(file):
         lists = re.findall(r"export (?:type )?\{(.*?)\}", file.read_text("utf-8"), re.DOTALL)
@@ -194,7 +196,7 @@ async def assert_page_sends_metrics_and_gets_marks(lesson, scripts):
     assert await page.evaluate("localStorage.length") == 0
 
 
-@with_each_script
+@with_supported
 async def test_a_page_sends_metrics_and_gets_marks_with_the_script_of_a_release(lesson, sdk):
     await assert_page_sends_metrics_and_gets_marks(lesson, sdk["then"])
 
@@ -204,7 +206,7 @@ async def test_the_same_page_works_with_the_script_of_today(lesson, sdk):
     await assert_page_sends_metrics_and_gets_marks(lesson, sdk["now"])
 
 
-@in_ci_for_oldest_and_newest("folder", WITH_DOORS)
+@with_supported
 async def test_the_script_of_a_release_delivers_a_full_outbox_without_a_refusal(lesson, sdk):
     page = await open_page(lesson, sdk["then"])
     await lesson.go_offline()

@@ -51,7 +51,7 @@ def assert_alerts_continue(stored, cluster):
                 assert resolved["state"] == "ALERT_STATE_RESOLVED"
 
 
-def test_alerts_are_unchanged_at_the_level_of_the_release(stored):
+def test_alerts_are_unchanged_at_the_floor(stored):
     with UpgradedCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []

@@ -32,7 +32,7 @@ def assert_flows_finish(stored, cluster):
     assert finished == stored.answers["finished"]
 
 
-def test_tasks_are_unchanged_and_flows_finish_at_the_level_of_the_release(stored):
+def test_tasks_are_unchanged_and_flows_finish_at_the_floor(stored):
     with UpgradedCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []

@@ -72,7 +72,7 @@ def assert_listing_continues(stored, cluster):
             assert_subscribers_learn_the_end(peer, run, recorded["corrected"][0])
 
 
-def test_events_are_unchanged_and_the_list_continues_at_the_level_of_the_release(stored):
+def test_events_are_unchanged_and_the_list_continues_at_the_floor(stored):
     with UpgradedCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []

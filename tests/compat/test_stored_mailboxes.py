@@ -71,11 +71,11 @@ def assert_flows_and_rights_continue(stored, cluster, expected):
         assert {key: results[f"{key}-{run}"][0].split()[0] for key in BRANCHES} == BRANCHES
 
 
-def test_tasks_are_unchanged_and_flows_continue_at_the_level_of_the_release(stored):
+def test_tasks_are_unchanged_and_flows_continue_at_the_floor(stored):
     with SecureCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []
-        assert_flows_and_rights_continue(stored, cluster, stored.answers["finished"])
+        assert_flows_and_rights_continue(stored, cluster, with_kept_attempts(stored.answers))
 
 
 def test_nothing_is_lost_and_flows_continue_at_the_level_of_today(stored):

@@ -41,7 +41,7 @@ def test_the_record_has_second_rounds_with_unread_messages_and_woken_flows(store
         assert observed[f"woken-{run}"]["state"] == "TASK_STATE_PENDING"
 
 
-def test_tasks_are_unchanged_and_flows_continue_at_the_level_of_the_release(stored):
+def test_tasks_are_unchanged_and_flows_continue_at_the_floor(stored):
     with SecureCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []

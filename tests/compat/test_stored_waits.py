@@ -42,7 +42,7 @@ def assert_flows_and_rights_continue(stored, cluster):
             assert VERDICT in finished["morning"][f"{key}-{run}"]["result"]
 
 
-def test_tasks_are_unchanged_and_flows_wake_at_the_level_of_the_release(stored):
+def test_tasks_are_unchanged_and_flows_wake_at_the_floor(stored):
     with SecureCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []

@@ -22,6 +22,7 @@ faults.py    names and describes a fault
 accepted.py  counts the accepted commands, and lists those that need not be
 shrinking.py removes the steps that a fault does not need
 search.py    runs many seeds, and reports
+old_logs.py  prints logs at released levels, for tests/compat/test_released_rules.py
 stdlib.py    the virtual clock and seeded entropy
 planted.py   runs the tester on a product with a bug, to test the tester
 """

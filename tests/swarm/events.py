@@ -7,7 +7,7 @@ from gaia.command.v1 import command_pb2
 
 from gaia_grpc.raft.types import EntryKind
 from gaia_grpc.services.due_times import plan_run
-from gaia_grpc.state.base.commands import CALENDAR_LEVEL, FEATURE_LEVEL
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL
 from tests.swarm.choices import TIMES, D, H, M, S
 from tests.swarm.faults import Fault
 from tests.swarm.stdlib import settle
@@ -163,10 +163,10 @@ class Events:
         self._log.do(report_certificate=report)
 
     async def upgrade(self):
-        level = self._log.machine.feature_level
-        if level < FEATURE_LEVEL:
-            between = self._users.draw.randint(level + 1, FEATURE_LEVEL)
-            level = self._users.one((FEATURE_LEVEL, FEATURE_LEVEL, between))
+        level, top = self._log.machine.feature_level, self._plan.top_level
+        if level < top:
+            between = self._users.draw.randint(level + 1, top)
+            level = self._users.one((top, top, between))
             self._log.say(f"the feature level rises to {level}")
             self._log.do(raise_feature_level={"level": level})
             self._check_clock()

@@ -35,7 +35,7 @@ class Log:
         self.stamp_ms = self.wall_ms = START_MS
         self.faults, self.has_stopped = [], False
         self.accepted = Counter()
-        self.handled_bytes = 0
+        self.entries, self.handled_bytes = [], 0
         self.trace = [] if is_traced else None
         self._slow_snapshot = None
 
@@ -78,6 +78,7 @@ class Log:
             raise Stopped
         index = self.machine.applied_index + 1
         result = self._apply(self.machine, "apply", index, kind, data)
+        self.entries.append((kind, data))
         self.handled_bytes += len(data) + len(result)
         if kind == EntryKind.COMMAND:
             count_accepted(self.accepted, data, result)

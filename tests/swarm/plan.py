@@ -18,8 +18,8 @@ class Step(NamedTuple):
 
 
 class Plan:
-    def __init__(self, seed, area=None):
-        """Without an area, the seed chooses one."""
+    def __init__(self, seed, area=None, levels=None):
+        """`levels` are the first and the highest feature level. The seed chooses the rest."""
         self.seed, self._draw = seed, random.Random(f"{seed}/plan")
         draw = self._draw
         (drawn,) = draw.choices(list(AREAS), [each.share for each in AREAS.values()])
@@ -31,7 +31,7 @@ class Plan:
         self.settings = tuple(each for at in self.groups for each in GROUPS[at].settings.split())
         self.is_secure = "access" in self.groups
         self.weights = self._choose_weights()
-        self.level = self._choose_level()
+        self.level, self.top_level = levels or (self._choose_level(), FEATURE_LEVEL)
         self.has_twin = draw.random() < (0.2 if self._is_narrow else 0.5)
         self.asks_twin = draw.random() < 0.5
         self.steps = self._choose_steps()
@@ -68,7 +68,7 @@ class Plan:
         draw = self._draw
         count = draw.choice((100, 200) if self._is_narrow else (150, 150, 300, 300, 1_000))
         actions = draw.choices(list(self.weights), list(self.weights.values()), k=count)
-        if self.level < FEATURE_LEVEL:
+        if self.level < self.top_level:
             position = count
             for action in reversed(draw.choice(UPGRADES)):
                 position = draw.randrange(position or 1)
