@@ -24,7 +24,12 @@ from gaia.command.v1 import metrics_record_pb2
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.alerts.episode_store import TICK_MS, next_tick
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
-from gaia_grpc.state.base.commands import LIFE_LEVEL, LISTINGS_LEVEL, OWN_USUAL_LEVEL
+from gaia_grpc.state.base.commands import (
+    EMPTY_WINDOW_LEVEL,
+    LIFE_LEVEL,
+    LISTINGS_LEVEL,
+    OWN_USUAL_LEVEL,
+)
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
 from gaia_grpc.state.detector import prior_model
@@ -33,6 +38,7 @@ from gaia_grpc.state.detector.app_rate import PRIOR_OUTCOMES, SENDS_RIGHT
 from gaia_grpc.state.detector.error_patterns import Finding
 from gaia_grpc.state.detector.explanation import describe_alert
 from gaia_grpc.state.detector.failing import NO_FLOOR, FailingRule, Floor
+from gaia_grpc.state.detector.features import WINDOW_MS
 from gaia_grpc.state.detector.patterns import Touched
 from gaia_grpc.state.detector.severity import (
     CRITICAL,
@@ -276,7 +282,9 @@ class ModelSeverities:
         state, floor = (known.state, known.floor) if known else (SeverityState(), NO_FLOOR)
         if known is not None:
             self._frozen.changing(place)
-        step(state, now_ms, found, self._ladder)
+        may_end = known is not None and self._context.feature_level >= EMPTY_WINDOW_LEVEL
+        is_empty = may_end and _is_empty(window, found, now_ms)
+        step(state, now_ms, found, self._ladder, is_empty=is_empty)
         if known is not None or is_tick or not state.idle:
             self._keep(place, state, floor, now_ms)
             self.follower(timeline, key, window, found, is_tick)
@@ -339,6 +347,15 @@ class ModelSeverities:
         floor = Floor(stored.floor, stored.floor_ms)
         self._severities[place] = Standing(state, floor, stored.due_ms)
         self._set_due(place, stored.due_ms)
+
+
+def _is_empty(window: StudentWindow, found: ModelEstimate, now_ms: int) -> bool:
+    """Returns whether the window has nothing left that the model reads."""
+    if isinstance(found, AppEstimate):
+        return not found.answers.decisions and not found.answers.hints
+    return not any(
+        each.times and each.times[-1] > now_ms - WINDOW_MS for each in window.series.values()
+    )
 
 
 def _encode(place: Place, standing: Standing) -> bytes:

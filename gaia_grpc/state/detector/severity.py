@@ -158,10 +158,21 @@ def beside_usual(confidence: float, base_rate: float) -> float:
     return 1.0 - (1.0 - confidence) * (1.0 - USUAL_RATE) / (1.0 - base_rate)
 
 
-def step(state: SeverityState, clock_ms: int, estimate: SeverityInput, ladder: Ladder) -> bool:
-    """Takes in one estimate; returns whether the severity changed."""
+def step(
+    state: SeverityState,
+    clock_ms: int,
+    estimate: SeverityInput,
+    ladder: Ladder,
+    *,
+    is_empty: bool = False,
+) -> bool:
+    """Takes in one estimate; returns whether the severity changed.
+
+    A window that `is_empty` is below every threshold. Its confidence is the base rate, which would
+    stay above a low exit for ever.
+    """
     before = state.severity
-    confidence = beside_usual(estimate.confidence, estimate.base_rate)
+    confidence = -1.0 if is_empty else beside_usual(estimate.confidence, estimate.base_rate)
     for at, severity in enumerate(SEVERITIES):
         if confidence < ladder.enter[at] or not _may_enter(severity, estimate):
             state.since_ms[at] = NEVER

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
 from gaia.alert.v1 import alert_pb2
 
+from gaia_grpc.state.base.commands import EMPTY_WINDOW_LEVEL
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_equal, check_restored, restored, whole
 
@@ -97,6 +99,33 @@ def test_it_holds_a_patterns_alert_and_opens_none_beside_it() -> None:
     work_well(lesson, 900)
     (alert,) = lesson.alerts()
     assert alert.state == RESOLVED
+
+
+@pytest.mark.parametrize("level", [EMPTY_WINDOW_LEVEL - 1, EMPTY_WINDOW_LEVEL])
+@pytest.mark.parametrize("timeline_id", ["", "replay"])
+@pytest.mark.parametrize(
+    "settings",
+    [
+        [("detector.low_exit", "0.01")],
+        [("detector.low_exit", "0"), ("detector.medium_exit", "0.01"), UNWEIGHED],
+        [("detector.low_exit", "0"), ("detector.model_default", "default-1"), UNWEIGHED],
+    ],
+    ids=["low", "medium", "older model"],
+)
+def test_an_episode_ends_with_its_window_whatever_the_exits_are(settings, timeline_id, level):
+    lesson = Lesson(*NO_PATTERNS, *settings, level=level)
+
+    def after(seconds, *types, student="ana"):
+        lesson.advance(seconds * 1_000)
+        samples = [(each, 1, lesson.now_ms) for each in types]
+        lesson.publish(samples, student=student, timeline_id=timeline_id)
+        return [each.state != RESOLVED for each in lesson.alerts(timeline_id=timeline_id)]
+
+    after(0, "correct", student="ben")
+    for _ in range(12):
+        after(15, "error", "hint")
+    assert after(290, "correct", student="ben") == [True]
+    assert after(80, "correct", student="ben") == [level < EMPTY_WINDOW_LEVEL]
 
 
 def test_the_model_pushes_what_stood_on_the_board_unless_a_teacher_saw_it() -> None:
