@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import math
 import re
+import zlib
 from collections.abc import Container, Iterator, Mapping
 from decimal import Decimal
 from typing import Any, Final, NamedTuple
@@ -69,6 +70,13 @@ class Actor(NamedTuple):
     student_id: str
     home_page: str
     """The system that an account belongs to; empty for identifiers that are unique everywhere."""
+
+    def account_id(self, prefix: str = "") -> str:
+        """Returns an id that no account of another system has."""
+        try:
+            return checked_id(f"{prefix}{self.home_page}:{self.student_id}", "the actor's id")
+        except CellError:  # too long, or with characters that no id has
+            return f"{prefix}account-{zlib.crc32(ascii(self).encode()):08x}"
 
 
 def read_answer(statement: Any) -> Answer:

@@ -39,6 +39,7 @@ COUNTED = {
     "state.alerts.operational:MOST_OPEN": "operational",
     "state.joining.places:MAX_REPORTERS": "reporter",
     "state.lessons.usual:MAX_LEVELS": "usual",
+    "state.metrics.accounts:MAX_ACCOUNTS": "account",
     "state.metrics.events:MAX_EVENTS": "events",
     "state.metrics.sources:MAX_SOURCES": "source",
     "state.spanning.schedules:MAX_SCHEDULES": "schedule",

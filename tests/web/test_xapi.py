@@ -210,6 +210,24 @@ async def test_storyline_sends_a_quiz_at_once_in_single_requests(doors):
     assert [each async for each in doors.client.alerts.list(classroom_id="1s")] == []
 
 
+async def test_accounts_of_two_home_pages_stay_apart_unless_the_address_joins_them(doors):
+    token = await doors.add_class("2h", "h17")
+
+    async def sent_from(home_page, path=STATEMENTS, web=doors.web):
+        statement = answer(actor={"account": {"homePage": home_page, "name": "h17"}})
+        return outcome(await send(web, statement, token, path))
+
+    assert await sent_from("https://oak.example") == (200, "counted=1")
+    assert await sent_from("http://Oak.example/") == (200, "counted=1")
+    assert await sent_from("https://elm.example", web=doors.webs[1]) == (200, "ids_shared=1")
+    joined = "/xapi/same-people/class/2h/statements"
+    assert await sent_from("https://elm.example", joined) == (200, "counted=1")
+    await doors.client.classrooms.change("2h", add_student_ids=["elm.example:h17"])
+    assert await sent_from("https://elm.example") == (200, "counted=1")
+    assert await counts(doors, "h17") == {"error": 3}
+    assert await counts(doors, "elm.example:h17") == {"error": 1}
+
+
 async def test_the_address_names_the_classroom_of_a_student_who_has_two(doors):
     for classroom in ("2a", "2/b"):
         await doors.client.classrooms.put(classroom, student_ids=["dan"])

@@ -40,6 +40,21 @@ def test_a_sample_gives_the_metrics_that_a_replay_does(sample):
     assert found == sample["metrics"]
 
 
+def test_only_the_account_of_a_server_names_its_system():
+    def ids(actor, sender=SERVER):
+        [batch] = read(answer(actor=actor, timestamp=timestamp()), sender=sender).request.batches
+        return batch.student_id, batch.account_id
+
+    account = {"account": {"homePage": "https://Oak.example/", "name": "17"}}
+    assert ids(account) == ("17", "oak.example:17")
+    assert ids(account, Sender("math", lms="m")) == ("m:17", "m:oak.example:17")
+    assert ids(account, DEVICE) == ("ben", "")
+    assert ids({"mbox": "mailto:ana@oak.example"}) == ("ana@oak.example", "")
+    odd = [{"account": {"homePage": f"https://oak.example/?{at}", "name": "17"}} for at in "ab"]
+    assert [ids(each)[1][:8] for each in odd] == ["account-"] * 2
+    assert ids(odd[0]) != ids(odd[1])
+
+
 def test_a_statement_is_known_by_its_id_or_else_by_its_content_and_time():
     def event(statement):
         return read(statement).request.batches[0].event_id

@@ -230,6 +230,11 @@ def _about_work(data: StudentData) -> Iterator[str]:
             for each in data.usual_rates
         ),
     )  # fmt: skip
+    if data.accounts:
+        yield _section(
+            "Accounts in other systems", "Their answers count for this student.", "App, Account",
+            ((each.app_name, each.account_id) for each in data.accounts),
+        )  # fmt: skip
     yield _section(
         "Recent work",
         "What the apps have reported: each kind of metric, and how often.",

@@ -6,6 +6,7 @@
     late.py            writes a long past over several entries
     sources.py         remembers which batches of each sender were applied
     events.py          the same for batches that are named by an event
+    accounts.py        tells apart the accounts that two systems have under one name
     queries.py         reads the rolling windows, with answer_steps.py: answers over time
 
 `table.py` asks `sources.py` or `events.py` whether a batch is new. `writer.py` adds the metrics

@@ -18,6 +18,7 @@ from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import (
     DOORS_LEVEL,
     OMISSIONS_LEVEL,
+    ONE_PERSON_LEVEL,
     RUNS_LEVEL,
     SHARES_LEVEL,
 )
@@ -27,6 +28,7 @@ from gaia_grpc.state.base.refusal import Refused
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.lessons.table import LessonTable
+from gaia_grpc.state.metrics.accounts import Accounts
 from gaia_grpc.state.metrics.events import Events, event_key
 from gaia_grpc.state.metrics.queries import WindowQueries
 from gaia_grpc.state.metrics.runs import decode, decode_run, runs_of
@@ -75,6 +77,7 @@ class MetricsTable:
         self._history = history
         self.sources = Sources()
         self.events = Events()
+        self.accounts = Accounts(context, classrooms)
         self._writer = WindowWriter(context, timelines, alerts, history, lessons)
         self.record, self.take_back = self._writer.record, self._writer.take_back
         self.commands: Mapping[str, CommandHandler] = {"publish_metrics": self.publish}
@@ -84,6 +87,7 @@ class MetricsTable:
             self.events.section(),
             *timelines.sections(self.settings_changed),
             self._writer.late.backlog.part,
+            *self.accounts.parts,
         )
 
     def settings_changed(self) -> None:
@@ -118,6 +122,7 @@ class MetricsTable:
         work_ms = self._context.work_ms
         self.sources.evict_idle(work_ms)
         self.events.evict_old(work_ms)
+        self.accounts.erase_expired()
         self._writer.evict_idle()
 
     def _publish_each(self, batches: Sequence[command_pb2.PackedBatch], results: Results) -> bool:
@@ -183,7 +188,9 @@ class MetricsTable:
         # Older versions do not know the field.
         if event_id := batch.event_id if context.feature_level >= DOORS_LEVEL else "":
             result.event_id = event_id
-        if context.secure and context.judge is not None:
+        if has_account := event_id and self._has_account(batch):
+            self._judge_account(batch)
+        elif context.secure and context.judge is not None:
             context.judge.batch(batch)
         timeline_id, sent_at_ms, digest = batch.timeline_id, batch.sent_at_ms, batch.content_digest
         if not 0 <= sent_at_ms <= MAX_TIME_MS:
@@ -213,6 +220,8 @@ class MetricsTable:
             self.events.record(
                 event, batch.student_id, accepted_count=accepted, late_count=late, now_ms=now_ms
             )
+            if has_account:
+                self.accounts.record(batch)
         else:
             kept = context.settings.integer("metrics.dedup_sequences")
             self.sources.record(
@@ -220,6 +229,22 @@ class MetricsTable:
                 now_ms=now_ms, kept=kept, owner=context.owner,
             )  # fmt: skip
         return True
+
+    def _has_account(self, batch: command_pb2.PackedBatch) -> bool:
+        is_named = bool(batch.account_id) and not batch.timeline_id
+        return is_named and self._context.feature_level >= ONE_PERSON_LEVEL
+
+    def _judge_account(self, batch: command_pb2.PackedBatch) -> None:
+        """Gives a batch the student of its account, and judges it. Raises `Refused`."""
+        context, named = self._context, batch.student_id
+        student_id = self.accounts.student_of(batch)
+        if context.secure and context.judge is not None:
+            if student_id != named and not self._classrooms.classrooms_with(student_id):
+                context.judge.batch(batch)  # who may not send for the first learns nothing of it
+                raise _refused("IDS_SHARED", "an account of another system has the student's id")
+            batch.student_id = student_id
+            context.judge.batch(batch)
+        batch.student_id = student_id
 
     def _write(
         self, batch: command_pb2.PackedBatch, timeline_id: str, sent_at_ms: int
@@ -275,6 +300,7 @@ class MetricsTable:
             lambda at: at[1] == student_id and self._context.sees(*at[:2])
         )
         self.events.forget_student(student_id, keep_keys=self._context.work.is_bounded)
+        self.accounts.forget_student(student_id)
         forgotten = self._timelines.forget_student(student_id)
         self._touch_classrooms(forgotten)
         return len(forgotten)
@@ -282,6 +308,7 @@ class MetricsTable:
     def forget_classrooms(self, classroom_ids: Collection[str]) -> list[StudentWindow]:
         """Removes the windows of classrooms on every timeline; returns them."""
         self._writer.late.backlog.drop(lambda item: item[0] in classroom_ids)
+        self.accounts.forget_classrooms(classroom_ids)
         forgotten = self._timelines.forget_classrooms(classroom_ids)
         self._touch_classrooms(forgotten)
         return forgotten

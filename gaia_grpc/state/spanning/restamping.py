@@ -34,6 +34,7 @@ from gaia_grpc.state.windows.timelines import LIVE
 CANCEL_AND_UNDO: Final = (task_pb2.TASK_EVENT_KIND_CANCELLED, task_pb2.TASK_EVENT_KIND_REQUEUED)
 
 LOG_TIMES: Final[Mapping[str, str]] = {
+    "AccountRecord": "touched_ms",
     "Alert": "create_time",
     "AlertDayRecord": "time_ms",
     "AnswerRecord": "submit_ms proposal_ms",

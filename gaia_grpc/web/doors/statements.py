@@ -43,6 +43,8 @@ class Sender:
     """Stands before the ids of students and courses."""
     student_id: str = ""
     """The student of a pass. Then the sender is a device, whose clock may be wrong."""
+    same_people: bool = False
+    """Whether accounts with one name are one student, whatever their home pages."""
 
 
 @dataclass(slots=True)
@@ -99,17 +101,19 @@ def convert(statements: list[Any], sender: Sender, now_ms: int, reports: Reports
             time_ms = xapi.read_time_ms(statement, default_ms=clock_ms)
             if clock_ms - time_ms > MAX_AGE_MS:
                 raise xapi.Skipped("too_old", "it is too old")
-            student_id, classroom_id = _student_and_classroom(statement, sender)
+            student_id, account_id, classroom_id = _ids_in(statement, sender)
         except xapi.Skipped as skipped:
             converted.skipped[skipped.outcome] += 1
             continue
-        reported.append(Reported((sender.app_name, classroom_id, student_id), answer, time_ms))
+        who = (sender.app_name, classroom_id, account_id or student_id)
+        reported.append(Reported(who, answer, time_ms))
         batch = metrics_pb2.MetricBatch(
             # Some senders' ids are no UUIDs, and may hold any text.
             event_id=sha256(ascii(statement_id.casefold()).encode()).hexdigest()[:32],
             sent_at_ms=now_ms,
             classroom_id=classroom_id,
             student_id=student_id,
+            account_id=account_id,
             app_name=sender.app_name,
         )
         batches.append(batch)
@@ -146,17 +150,20 @@ def _device_time_ms(statements: list[Any], now_ms: int) -> int:
     return max(likely_ms or times_ms, default=now_ms)
 
 
-def _student_and_classroom(statement: Any, sender: Sender) -> tuple[str, str]:
+def _ids_in(statement: Any, sender: Sender) -> tuple[str, str, str]:
+    """Returns those of the student, of the account if it has a home page, and of the classroom."""
     if sender.student_id:
-        return sender.student_id, sender.classroom_id
-    student_id = xapi.read_actor(statement).student_id
-    if not sender.lms:
-        return student_id, sender.classroom_id
+        return sender.student_id, "", sender.classroom_id
+    actor, prefix = xapi.read_actor(statement), sender.lms and f"{sender.lms}:"
+    account_id = actor.account_id(prefix) if actor.home_page and not sender.same_people else ""
+    if not prefix:
+        return actor.student_id, account_id, sender.classroom_id
     course = xapi.course_of(statement)
     try:
         return (
-            normalize_school_id(f"{sender.lms}:{student_id}"),
-            course and normalize_school_id(f"{sender.lms}:{course}"),
+            normalize_school_id(prefix + actor.student_id),
+            account_id and normalize_school_id(account_id),
+            course and normalize_school_id(prefix + course),
         )
     except ValueError:
         raise xapi.Skipped("no_student", "the student or the course has no valid id") from None

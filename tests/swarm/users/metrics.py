@@ -82,6 +82,8 @@ class Metrics(Names):
                 batch["metrics"] = []
         if self.may("events"):
             batch["event_id"] = self.fresh("e")
+            if self.may("accounts"):
+                batch["account_id"] = f"{self.one('ab')}:{student_id}"[:128]
         else:
             source_id = "d" + str(zlib.crc32(student_id.encode()) % 7)
             epoch, sequence = self.sequences.get(source_id, (1, 0))

@@ -49,6 +49,7 @@ class StudentData(_message.Message):
     ANSWERS_FIELD_NUMBER: _builtins.int
     ID_IS_SHARED_FIELD_NUMBER: _builtins.int
     RESULTS_FIELD_NUMBER: _builtins.int
+    ACCOUNTS_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     remembered_events: _builtins.int
@@ -111,6 +112,10 @@ class StudentData(_message.Message):
     def results(self) -> _containers.RepeatedCompositeFieldContainer[Global___StudentResult]:
         """Results in sets, including those of deleted answers."""
 
+    @_builtins.property
+    def accounts(self) -> _containers.RepeatedCompositeFieldContainer[Global___StudentAccount]:
+        """Accounts of other systems that have sent the student's xAPI statements."""
+
     def __init__(
         self,
         *,
@@ -131,14 +136,41 @@ class StudentData(_message.Message):
         answers: _abc.Iterable[Global___StudentAnswer] | None = ...,
         id_is_shared: _builtins.bool = ...,
         results: _abc.Iterable[Global___StudentResult] | None = ...,
+        accounts: _abc.Iterable[Global___StudentAccount] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "student_id", b"student_id", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accounts", b"accounts", "alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "student_id", b"student_id", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___StudentData: _TypeAlias = StudentData  # noqa: Y015
+
+@_typing.final
+class StudentAccount(_message.Message):
+    """StudentAccount is the account that a student has in an app."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    APP_NAME_FIELD_NUMBER: _builtins.int
+    ACCOUNT_ID_FIELD_NUMBER: _builtins.int
+    app_name: _builtins.str
+    """The app."""
+    account_id: _builtins.str
+    """Its system and its name, as in `gaia.metrics.v1.MetricBatch`."""
+    def __init__(
+        self,
+        *,
+        app_name: _builtins.str = ...,
+        account_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account_id", b"account_id", "app_name", b"app_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___StudentAccount: _TypeAlias = StudentAccount  # noqa: Y015
 
 @_typing.final
 class StudentResult(_message.Message):

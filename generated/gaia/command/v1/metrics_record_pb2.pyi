@@ -915,3 +915,41 @@ class OperationalRecord(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___OperationalRecord: _TypeAlias = OperationalRecord  # noqa: Y015
+
+@_typing.final
+class AccountRecord(_message.Message):
+    """AccountRecord is the account that a student has in an app."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    APP_NAME_FIELD_NUMBER: _builtins.int
+    ACCOUNT_ID_FIELD_NUMBER: _builtins.int
+    CLASSROOM_ID_FIELD_NUMBER: _builtins.int
+    TOUCHED_MS_FIELD_NUMBER: _builtins.int
+    student_id: _builtins.str
+    """The student."""
+    app_name: _builtins.str
+    """The app."""
+    account_id: _builtins.str
+    """See MetricBatch."""
+    classroom_id: _builtins.str
+    """Classroom of the last batch; may be empty."""
+    touched_ms: _builtins.int
+    """Time of the last batch."""
+    def __init__(
+        self,
+        *,
+        student_id: _builtins.str = ...,
+        app_name: _builtins.str = ...,
+        account_id: _builtins.str = ...,
+        classroom_id: _builtins.str = ...,
+        touched_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account_id", b"account_id", "app_name", b"app_name", "classroom_id", b"classroom_id", "student_id", b"student_id", "touched_ms", b"touched_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___AccountRecord: _TypeAlias = AccountRecord  # noqa: Y015

@@ -291,6 +291,7 @@ def lessons():
         log.errors(*range(6), student=student)
         column = {"metric_type": "move", "time_offsets_ms": bytes(8), "values_micro": bytes(8)}
         batch = {"student_id": student, "app_name": "math", "event_id": student}
+        batch |= {"account_id": f"lms:{student}", "classroom_id": "room-3"}
         log.do(publish_metrics={"batches": [batch | {"columns": [column]}]})
     about = {"alert_id": log.alerts()[0].alert_id, "teacher_id": "kim"}
     log.do(snooze_alert=about | {"duration_ms": MINUTE})
