@@ -89,13 +89,18 @@ def test_below_the_level_schools_are_joined_as_before():
 
 def test_the_plan_and_apply_refuse_the_same_imports():
     draw, log, verdicts = random.Random(1), with_oak(), set()
-    for _ in range(150):
+    for step in range(150):
         school = draw.choice(["oak", "elm", ""])
         names = [f"{school or draw.choice(['oak', 'elm'])}-{draw.randrange(3)}" for _ in range(2)]
         rosters = {
             name: Roster(name, "", {str(draw.randrange(9))}, {str(draw.randrange(9))})
             for name in names
         }
+        if not school:  # a plan needs one, and takes over a classroom that has none
+            school, name = names[0][:3], f"{names[0]}-{step}"
+            teacher, student = str(draw.randrange(9)), str(draw.randrange(9))
+            log.do(put_classroom=room(name, teacher, student))
+            rosters = {name: Roster(name, "", {teacher}, {student})}
         rooms = {each.classroom_id: each for each in rooms_of(log)}
         target = Target(rooms, LIMITS, school, {"oak", "elm"} - {school})
         plan = make_plan(Export(rosters), target, Policy())
