@@ -1,4 +1,4 @@
-"""Disks that are slow, full, damaged or return errors, each for one peer.
+"""Disks that are slow, full or return errors, each for one peer.
 
 For slow and failing syncs, strace attaches to the running peer. It delays the kernel's call or lets
 it return an error. A small disk is a tmpfs in a namespace of its own, so it needs no root. Both
@@ -8,7 +8,6 @@ need Linux, and the system may forbid them: call `strace_missing` and `small_dis
 from __future__ import annotations
 
 import os
-import random
 import shutil
 import signal
 import subprocess
@@ -153,30 +152,3 @@ class SmallDisk:
     def close(self) -> None:
         """Ends the namespace; the disk goes when no process uses it any more. Idempotent."""
         self._holder.stop(ATTACH_TIMEOUT_S, signal.SIGKILL)
-
-
-class FlippedBytes:
-    """Changes some bytes of a file at random; `restore` puts the old ones back."""
-
-    def __init__(self, path: Path, count: int, draw: random.Random) -> None:
-        self.path = path
-        data = bytearray(path.read_bytes())
-        if not data:
-            raise ConfigError(f"{path} is empty")
-        self._before = bytes(data)
-        self.offsets = sorted({draw.randrange(len(data)) for _ in range(count)})
-        for offset in self.offsets:
-            data[offset] ^= draw.randrange(1, 256)
-        self._after = bytes(data)
-        path.write_bytes(data)
-
-    @property
-    def untouched_since(self) -> bool:
-        """Whether nobody has changed the file since."""
-        return self.path.exists() and self.path.read_bytes() == self._after
-
-    def restore(self) -> None:
-        """Puts the old bytes back; raises `ConfigError` if somebody has changed the file since."""
-        if not self.untouched_since:
-            raise ConfigError(f"{self.path} was written to since its bytes were flipped")
-        self.path.write_bytes(self._before)

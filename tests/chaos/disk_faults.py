@@ -2,14 +2,44 @@
 
 from __future__ import annotations
 
+import random
 import shutil
 import time
+from pathlib import Path
 
 import grpc
 
-from gaia_grpc.testing.disk import FlippedBytes, SyncFault
+from gaia_grpc.errors import ConfigError
+from gaia_grpc.testing.disk import SyncFault
 from tests.chaos.faults import Fault
 from tests.support.patience import PATIENCE_S
+
+
+class FlippedBytes:
+    """Changes some bytes of a file at random; `restore` puts the old ones back."""
+
+    def __init__(self, path: Path, count: int, draw: random.Random) -> None:
+        self.path = path
+        data = bytearray(path.read_bytes())
+        if not data:
+            raise ConfigError(f"{path} is empty")
+        self._before = bytes(data)
+        self.offsets = sorted({draw.randrange(len(data)) for _ in range(count)})
+        for offset in self.offsets:
+            data[offset] ^= draw.randrange(1, 256)
+        self._after = bytes(data)
+        path.write_bytes(data)
+
+    @property
+    def untouched_since(self) -> bool:
+        """Whether nobody has changed the file since."""
+        return self.path.exists() and self.path.read_bytes() == self._after
+
+    def restore(self) -> None:
+        """Puts the old bytes back; raises `ConfigError` if somebody has changed the file since."""
+        if not self.untouched_since:
+            raise ConfigError(f"{self.path} was written to since its bytes were flipped")
+        self.path.write_bytes(self._before)
 
 
 class SlowSync(Fault):

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.testing.disk import FlippedBytes
 from gaia_grpc.testing.injured import InjuredCluster
 from tests.chaos.__main__ import main
+from tests.chaos.disk_faults import FlippedBytes
 from tests.chaos.faults import Fault, Stage
 from tests.chaos.history import Outcome as CallOutcome
 from tests.chaos.nemesis import ALL_FAULTS, BY_KIND, Injected, Nemesis, Plan, Step, draw_plan

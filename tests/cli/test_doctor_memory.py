@@ -35,7 +35,7 @@ def test_it_names_the_peer_that_a_bound_does_not_fit():
     assert "n2 may use 2,048 MiB, but needs up to 3,400 MiB" in finding.text
 
 
-def test_a_peer_that_is_too_old_to_tell_its_memory_is_left_out():
+def test_a_peer_that_does_not_tell_its_memory_is_left_out():
     assert not judge(0, 1_000, 8_192, 0).warning
 
 

@@ -40,7 +40,6 @@ EVICTIONS = {
 
 
 def check_memory(addresses: Sequence[str], living: Living, timeout_s: float) -> Iterator[Finding]:
-    """Says nothing about peers that are too old to report their tables."""
     request = cluster_pb2.GetSettingsRequest()
     by_type, cluster = task_pb2.GetQueueStatsRequest(by_type=True), ",".join(addresses)
     try:
@@ -49,8 +48,7 @@ def check_memory(addresses: Sequence[str], living: Living, timeout_s: float) -> 
     except GaiaError as error:
         yield Finding("memory", True, f"not checked: {error.message}", warning=True)
         return
-    if found.memory:
-        yield from judge_memory(found.memory, living)
+    yield from judge_memory(found.memory, living)
     yield from judge_evictions(stats.evictions)
     yield from judge_retention(found)
 
