@@ -65,11 +65,6 @@ class Burst:
     times_ms: tuple[int, ...]
     """Times of its errors."""
 
-    @property
-    def peaks_at_ms(self) -> int:
-        """Time of the fifth error, which makes `excessive_errors` true."""
-        return self.times_ms[4]
-
 
 @dataclass(frozen=True, slots=True)
 class Totals:

@@ -6,7 +6,7 @@ import os
 import secrets
 from pathlib import Path
 
-from gaia_grpc.common.syncing import sync_file
+from gaia_grpc.common.syncing import sync_file, sync_folder
 
 FILE_MODE = 0o600
 FOLDER_MODE = 0o700
@@ -30,11 +30,7 @@ def write_private(path: Path, data: bytes) -> None:
         part.replace(path)
     finally:
         part.unlink(missing_ok=True)
-    folder = os.open(path.parent, os.O_RDONLY | os.O_DIRECTORY)
-    try:
-        os.fsync(folder)
-    finally:
-        os.close(folder)
+    sync_folder(path.parent)
 
 
 def create_once(path: Path, data: bytes) -> None:

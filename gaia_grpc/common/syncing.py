@@ -1,10 +1,11 @@
-"""Writes an open file through to the disk, so that it survives a power cut."""
+"""Writes a file or a folder through to the disk, so that it survives a power cut."""
 
 from __future__ import annotations
 
 import errno
 import os
 import sys
+from pathlib import Path
 from typing import Final
 
 _NO_FULL_SYNC: Final = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EINVAL)
@@ -27,3 +28,12 @@ def sync_file(descriptor: int, *, only_data: bool = False) -> None:
         os.fdatasync(descriptor)
     else:
         os.fsync(descriptor)
+
+
+def sync_folder(path: Path) -> None:
+    """Makes the names of its files durable; raises `OSError`."""
+    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)

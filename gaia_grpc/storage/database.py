@@ -23,6 +23,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from gaia_grpc.common.syncing import sync_folder
 from gaia_grpc.errors import (
     StartupError,
     StorageError,
@@ -68,11 +69,7 @@ def fsync_directory(path: Path) -> None:
     Raises `StorageFailedError`.
     """
     try:
-        descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
-        try:
-            os.fsync(descriptor)
-        finally:
-            os.close(descriptor)
+        sync_folder(path)
     except OSError as error:
         raise StorageFailedError(f"{path}: syncing the directory failed: {error}") from error
 

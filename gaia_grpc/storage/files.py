@@ -13,7 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Protocol
 
-from gaia_grpc.common.syncing import sync_file
+from gaia_grpc.common.syncing import sync_file, sync_folder
 from gaia_grpc.errors import StorageError, StorageFailedError, StorageFullError
 
 _FULL = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
@@ -198,8 +198,4 @@ class SystemFiles:
         (self._path / name).unlink(missing_ok=True)
 
     def sync_names(self) -> None:
-        descriptor = os.open(self._path, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC)
-        try:
-            os.fsync(descriptor)
-        finally:
-            os.close(descriptor)
+        sync_folder(self._path)

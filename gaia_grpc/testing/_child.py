@@ -71,12 +71,12 @@ class Child:
             with suppress(ProcessLookupError, PermissionError):  # macOS says the latter of zombies
                 os.killpg(self.pid, number)
 
-    def wait(self, timeout: float) -> int:
+    def wait(self, timeout: float | None) -> int:
         """Waits until the process ends; returns the exit code or raises `TimeoutError`."""
         try:
             code = self.process.wait(timeout)
         except subprocess.TimeoutExpired as error:
-            raise TimeoutError(f"process {self.pid} did not end within {timeout:g} s") from error
+            raise TimeoutError(f"process {self.pid} did not end within {timeout} s") from error
         self._forget()
         return code
 
@@ -87,4 +87,4 @@ class Child:
             return self.wait(timeout)
         except TimeoutError:
             self.send(signal.SIGKILL)
-            return self.wait(timeout)
+            return self.wait(None)

@@ -148,13 +148,9 @@ class ServerProcess:
 
     def stop(self, timeout: float) -> None:
         """Sends SIGTERM, and SIGKILL if the process has not ended in time."""
-        if self.running:
+        if self._child is not None:
             self.send(signal.SIGCONT)
-            self.send(signal.SIGTERM)
-            try:
-                self.wait(timeout)
-            except TimeoutError:
-                self.kill()
+            self._child.stop(timeout)
 
     def log(self) -> str:
         """Returns the whole log of the peer, over all its processes."""

@@ -62,7 +62,7 @@ def test_only_the_injected_bursts_reach_three_errors_in_a_minute(seed: int) -> N
         times = errors_by_key(plan)[burst.student_id, burst.app_name]
         assert times == list(burst.times_ms)
         assert len(times) >= 5
-        assert burst.peaks_at_ms - burst.times_ms[0] < 60_000
+        assert burst.times_ms[4] - burst.times_ms[0] < 60_000  # the fifth error raises the alert
 
 
 def test_the_bursts_are_in_different_students() -> None:

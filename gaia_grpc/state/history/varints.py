@@ -4,15 +4,12 @@ from __future__ import annotations
 
 import sys
 
-from gaia_grpc.common.wire import read_varint
+from gaia_grpc.common.wire import read_varint, varint
 
 
 def append(target: bytearray, value: int) -> None:
     """Appends a number that is not negative."""
-    while value > 0x7F:
-        target.append(value & 0x7F | 0x80)
-        value >>= 7
-    target.append(value)
+    target += varint(value)
 
 
 def append_signed(target: bytearray, value: int) -> None:

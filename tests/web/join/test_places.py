@@ -141,7 +141,7 @@ async def test_a_cluster_that_takes_no_places_is_seldom_asked_and_warned_of_once
     ben = await lesson.join("Ben")
     async with lesson.page(ben, 1):
         for number in (2, 3):
-            lesson.failure = errors.UnimplementedError("an older peer")
+            lesson.failure = errors.UnimplementedError("a proxy")
             await lesson.move(ben, number)
             with capture_logs() as logs:
                 assert await lesson.after(30) == [1, 1]
