@@ -195,6 +195,16 @@ groups:
           summary: "{{ $labels.job }} uses {{ $value | humanizePercentage }} of {{ $labels.setting }}."
           description: "`gaia doctor` says what happens at the bound, and whether the peers have room for a higher one."
 
+      - alert: GaiaAnswersNearlyRefused
+        expr: >-
+          max by (job) (gaia_answers_unevictable_bytes)
+          / max by (job) (gaia_table_max_bytes{setting="answer.max_mib"}) >= 0.8
+        labels:
+          severity: critical
+        annotations:
+          summary: Unmarked answers, questions and results fill {{ $value | humanizePercentage }} of answer.max_mib in {{ $labels.job }}.
+          description: At the bound, students can't hand in answers. Raise the setting, or have teachers mark or delete old sets.
+
       - alert: GaiaBudgetLow
         expr: max by (job, account) (gaia_budget_spent / gaia_budget_cap) > 0.9
         labels:

@@ -27,13 +27,18 @@ DERIVED_BOUNDS: Final = {
     "request.max_mib": Share(15, 1024),
     "task.max_mib": Share(50, 2048),
 }
-"""The settings whose first value depends on the memory of the peers."""
+"""They divide the state that the memory of the peers allows."""
+ANSWERS: Final = Share(20, 2048)
+MIN_ANSWERS_MIB: Final = 128
+"""Every cluster has room for so many answers. What they get beyond it, the other tables lose."""
 
 
 def bounds_for(memory_bytes: int) -> dict[str, int]:
     """Returns the bounds in MiB for a new cluster whose smallest peer may use so much memory."""
     state_mib = (memory_bytes - BASE_BYTES) // STATE_FACTOR // MIB
-    return {
+    answers_mib = max(MIN_ANSWERS_MIB, min(state_mib * ANSWERS.percent // 100, ANSWERS.max_mib))
+    state_mib -= answers_mib - MIN_ANSWERS_MIB
+    return {"answer.max_mib": answers_mib} | {
         name: max(MIN_MIB, min(state_mib * share.percent // 100, share.max_mib))
         for name, share in DERIVED_BOUNDS.items()
     }

@@ -17,7 +17,7 @@ MEASURED = {
     "metrics.max_history_mib": "history",
     "metrics.max_window_mib": "window",
     "request.max_mib": "request series",
-    "task.max_mib": "task",
+    "task.max_mib": "task evicted_keys",
 }
 COUNTED = {
     "access.max_principals": "principal",

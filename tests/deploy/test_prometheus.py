@@ -136,6 +136,19 @@ CASES = {
         10,
         ["GaiaTableNearlyFull gaia-north"],
     ),
+    "unmarked answers fill their table in one of two clusters": (
+        peer(NORTH)
+        | peer(SOUTH)
+        | {
+            f"gaia_answers_unevictable_bytes{{{NORTH}}}": "80+0x20",
+            f"gaia_answers_unevictable_bytes{{{SOUTH}}}": "79+0x20",
+            f'gaia_table_max_bytes{{{NORTH},setting="answer.max_mib"}}': "100+0x20",
+            f'gaia_table_max_bytes{{{NORTH},setting="task.max_mib"}}': "900+0x20",
+            f'gaia_table_max_bytes{{{SOUTH},setting="answer.max_mib"}}': "100+0x20",
+        },
+        10,
+        ["GaiaAnswersNearlyRefused gaia-north"],
+    ),
     "a provider refuses, and a budget is nearly or wholly spent": (
         peer(NORTH)
         | {

@@ -4,7 +4,7 @@ import resource
 
 import pytest
 
-from gaia_grpc.common.memory_plan import MIB, bounds_for, memory_needed
+from gaia_grpc.common.memory_plan import MIB, MIN_ANSWERS_MIB, bounds_for, memory_needed
 from gaia_grpc.node.memory_limit import memory_limit_bytes
 
 LIMIT = str(300 * MIB)
@@ -43,4 +43,10 @@ def test_a_soft_limit_of_the_process_counts(tmp_path, monkeypatch, kind):
 
 @pytest.mark.parametrize("gib", [1, 2, 8, 1_000])
 def test_full_tables_of_a_new_cluster_fit_its_peers(gib):
-    assert memory_needed(sum(bounds_for(gib << 30).values()) * MIB) <= gib << 30
+    derived_mib = sum(bounds_for(gib << 30).values()) - MIN_ANSWERS_MIB
+    assert memory_needed(derived_mib * MIB) <= gib << 30
+
+
+def test_the_room_for_answers_grows_with_the_memory():
+    found = [bounds_for(gib << 30)["answer.max_mib"] for gib in (1, 2, 4, 8, 1_000)]
+    assert found == [128, 128, 246, 519, 2048]

@@ -22,7 +22,7 @@ OLD_RETENTIONS = {
     "a semester",
 }
 AT_THE_BOUND = {
-    "answer.max_mib": "old answers to sets are deleted early, then new answers are refused",
+    "answer.max_mib": "marked answers to sets are deleted early, then new answers are refused",
     "metrics.max_history_mib": "the oldest past windows are dropped",
     "metrics.max_window_mib": "metrics that the detector does not need count as missing",
     "request.max_mib": "writes with a request_id are refused",
@@ -32,7 +32,7 @@ RECENT_EVICTION_S = 86_400
 EVICTIONS = {
     "output": "deleted the output of failed attempts",
     "payload": "deleted payloads of completed tasks",
-    "completed": "deleted completed tasks with their results and idempotency keys",
+    "completed": "deleted completed tasks with their results",
     "cancelled": "deleted cancelled tasks",
     "failed": "deleted dead letters",
     "rejected_result": "rejected results that had no room",

@@ -210,6 +210,8 @@ def _of_records(records: query_pb2.CountRecordsResult) -> Iterator[Metric]:
     bound = _labelled("gaia_table_max_bytes", "The bound of that memory", "setting")
     yield _by_label(used, {each.setting: each.used_bytes for each in records.memory})
     yield _by_label(bound, {each.setting: each.max_bytes for each in records.memory})
+    text = "Unmarked answers, questions and results, which can't make room at answer.max_mib"
+    yield _gauge("gaia_answers_unevictable_bytes", text, records.unevictable_answer_bytes)
     for name, text, label, counts in (
         ("gaia_sessions", "AI workers", "health", records.sessions),
         ("gaia_student_alerts", "Open alerts about students", "severity", records.student_alerts),

@@ -39,7 +39,10 @@ class CallerSight:
     def hides(self, task_id: str) -> bool:
         """Returns whether the caller neither owns nor follows the task."""
         task = self.tasks.find(task_id)
-        return task is not None and task.owner != self.principal.number and not self._follows(task)
+        return task is not None and self.hides_task(task)
+
+    def hides_task(self, task: Task) -> bool:
+        return task.owner != self.principal.number and not self._follows(task)
 
     def is_foreign(self, task_id: str) -> bool:
         """Returns whether the caller does not own the task."""

@@ -1,7 +1,7 @@
 """Deletes answers by their age or to make room, and later the results that they have left.
 
 The results of a set expire together, and only after its last answer. So no score is ever that of a
-part of a student's work.
+part of a student's work. Only marked answers make room: a result keeps their outcome.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED, SET_STATE_OPEN, Question
 from gaia_grpc.state.answers.record import Answer
 from gaia_grpc.state.answers.results import Results
 from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base.commands import RESULTS_LEVEL
+from gaia_grpc.state.base.commands import RESULTS_LEVEL, UNMARKED_STAY_LEVEL
 from gaia_grpc.state.base.context import Context
 
 ERASED_AT_ONCE: Final = 2_000
@@ -32,8 +32,24 @@ CLOSED_ANSWERS, OPEN_ANSWERS, ONLY_RESULTS = range(3)
 """The queues. Answers are ordered by their numbers, and results by their last hand-in."""
 
 
+class Order:
+    """At most one entry for each set."""
+
+    def __init__(self) -> None:
+        self._by_set: dict[str, Entry] = {}
+        self.entries: list[Entry] = []
+        """Sorted."""
+
+    def put(self, set_id: str, entry: Entry | None) -> None:
+        if known := self._by_set.pop(set_id, None):
+            del self.entries[bisect_left(self.entries, known)]
+        if entry is not None:
+            self._by_set[set_id] = entry
+            insort(self.entries, entry)
+
+
 class Expiry:
-    """Its index follows from the store, so it has no records."""
+    """Its indexes follow from the store, so it has no records."""
 
     def __init__(
         self,
@@ -46,24 +62,23 @@ class Expiry:
         self._store = store
         self._results = results
         self._remove = remove
-        self._entries: dict[str, Entry] = {}
-        self._sorted: list[Entry] = []
+        self._by_age, self._evictable = Order(), Order()
+        self._sorted = self._by_age.entries
         store.on_oldest = results.on_change = self._index
         store.followers.append(lambda record, _: self._index(record.classroom_id, record.set_id))
 
     def _index(self, classroom_id: str, set_id: str) -> None:
-        room, entry = self._store.room(classroom_id), None
+        room, entry, evictable = self._store.room(classroom_id), None, None
         if (record := room.sets.get(set_id)) is not None:
             if numbers := room.by_set.get(set_id):
                 queue = OPEN_ANSWERS if record.state == SET_STATE_OPEN else CLOSED_ANSWERS
                 entry = queue, numbers[0], classroom_id, set_id
+                if numbers := room.evictable.get(set_id):
+                    evictable = queue, numbers[0], classroom_id, set_id
             elif self._results.students(set_id):
                 entry = ONLY_RESULTS, self._results.last_ms(set_id), classroom_id, set_id
-        if known := self._entries.pop(set_id, None):
-            del self._sorted[bisect_left(self._sorted, known)]
-        if entry is not None:
-            self._entries[set_id] = entry
-            insort(self._sorted, entry)
+        self._by_age.put(set_id, entry)
+        self._evictable.put(set_id, evictable)
 
     # --- times
 
@@ -180,10 +195,12 @@ class Expiry:
         return self._context.settings.integer("answer.max_mib") << 20
 
     def next_to_evict(self) -> Answer | None:
-        """Returns the oldest answer to a closed set, or else an old one to an open set."""
-        if self._context.feature_level < RESULTS_LEVEL or not self._sorted:
+        """Returns the oldest marked answer to a closed set, or else an old one to an open set."""
+        level = self._context.feature_level
+        entries = self._evictable.entries if level >= UNMARKED_STAY_LEVEL else self._sorted
+        if level < RESULTS_LEVEL or not entries:
             return None
-        queue, number, *_ = self._sorted[0]
+        queue, number, *_ = entries[0]
         if queue == ONLY_RESULTS:
             return None
         answer = self._store.answers[number]

@@ -208,6 +208,8 @@ class Answer:
     proposal_counts: bool = False
     teacher_mark: TeacherMark | None = None
     metric: Verdict = NO_VERDICT
+    evictable_bytes: int = 0
+    """Its size while it is in `Room.evictable`. It is in no snapshot."""
 
     @property
     def answer_id(self) -> str:

@@ -154,6 +154,11 @@ class Results:
             if not (row := table.row(student_id)):
                 student_id = self._store.add_number(room, student_id, number).student_id
                 row = bytearray(number.to_bytes(NUMBER_BYTES).ljust(table.width, b"\0"))
+            elif number < (first := _number_in(row)):
+                # An answer that waited for its mark. A device that does not see it sees no row.
+                self._store.add_number(room, student_id, number)
+                self._store.drop_number(room, student_id, first)
+                row[:NUMBER_BYTES] = number.to_bytes(NUMBER_BYTES)
             for question, (tries, outcome) in tallies:
                 start = table.start_of(question)
                 row[start : start + CELL_BYTES] = min(tries, MAX_TRIES), outcome

@@ -311,6 +311,10 @@ NEW_DESCRIPTIONS: dict[int, dict[str, str]] = {
         " long, or for a higher severity. Where answers are not weighed, a confidence of 0.30 also"
         " suffices.",
     },
+    33: {
+        "answer.max_mib": "Most memory of questions, answers and results in MiB. At the bound, the"
+        " oldest marked answers to sets are deleted, those to closed sets first.",
+    },
 }
 """Descriptions that a feature level changed. They are part of results, so the rows keep theirs."""
 

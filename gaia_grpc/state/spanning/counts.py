@@ -46,13 +46,15 @@ class CountTable:
     def count(self, body: query_pb2.CountRecordsQuery, now_ms: int) -> query_pb2.QueryResult:
         """Returns a count for each health, severity and pattern, also where it is 0."""
         del body
+        store = self._answers.store
         health = Counter[int]([session.health for session in self._sessions])
         return query_pb2.QueryResult(
             count_records=query_pb2.CountRecordsResult(
                 sessions=_messages({word: health[key] for key, word in HEALTH_WORDS.items()}),
                 student_alerts=_messages(self._alerts.open_by_severity()),
                 operational_alerts=_messages(self._alerts.open_by_pattern()),
-                answers=_messages(self._answers.store.by_standing()),
+                answers=_messages(store.by_standing()),
+                unevictable_answer_bytes=store.size_bytes - store.evictable_bytes,
                 longest_pending_ms=self._tasks.longest_pending_ms(now_ms),
                 memory=self._memory.messages(),
             )

@@ -30,7 +30,7 @@
     expiry.py            drops finished tasks after their time; retention.py has their order
     memory.py            drops them sooner, and refuses new tasks, at the bounds
     removable.py         which tasks are still needed, and the order in which the others go
-    evictions.py         counts what went early
+    evictions.py         counts what went early; evicted_keys.py keeps its idempotency keys
     sections.py          the store in a snapshot; codec.py encodes each task
     queries.py           reads of tasks; explain.py says why a session does not get a task
     watch.py             messages of a watch; changed.py collects the changes of an entry

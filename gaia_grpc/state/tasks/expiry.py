@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
-from gaia_grpc.state.base.commands import MEMORY_LEVEL, RULES_LEVEL
+from gaia_grpc.state.base.commands import EVICTED_KEYS_LEVEL, MEMORY_LEVEL, RULES_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import FrozenInOrder
 from gaia_grpc.state.tasks.counts import TaskCounts
+from gaia_grpc.state.tasks.evicted_keys import EvictedKeys
 from gaia_grpc.state.tasks.memory import (
     DROPS_PER_FINISH,
     TaskMemory,
@@ -40,6 +41,7 @@ class TaskExpiry:
         self._frozen = frozen
         self._drop = drop
         self.finished = FinishedTasks(context, self._purge, self._expire)
+        self.keys = EvictedKeys(context, counts)
 
     def retain(self, task: Task) -> None:
         """Keeps a finished task for its retention, as far as the bounds allow."""
@@ -50,6 +52,13 @@ class TaskExpiry:
             self._trim_by_expiry()
         if self._context.feature_level >= RULES_LEVEL:
             self.finished.forget_stale(self._counts.finished, self._is_finish)
+
+    def evict(self, task: Task) -> None:
+        """Drops a task before its time. A child's key stays only as long as its flow needs it."""
+        has_key = not task.parent and not task.rare.is_expired
+        if task.key and has_key and self._context.feature_level >= EVICTED_KEYS_LEVEL:
+            self.keys.add(task, task.key, self._retention_ms(task))
+        self._drop(task)
 
     def released(self, task: Task) -> None:
         """Notes that no task needs this finished one any more."""

@@ -35,7 +35,7 @@ class Planned:
     key: Key | None = None
     digest = encoded_headers = b""
     known: Task | None = None
-    """The existing task with the same key."""
+    """The existing task with the same key, or a stand-in for an evicted one."""
     targets: tuple[Target, ...] = ()
     """The tasks that `depends_on` names."""
     share: Share | None = None

@@ -34,6 +34,7 @@ class TaskSections:
             single_section("task_counters", self._encode_counters, self._load_counters),
             records_section("task", store.frozen, self._load, loaded=store.lines.restored),
             *store.expiry.finished.parts,
+            store.expiry.keys.part,
             *store.age.parts,
         )
 

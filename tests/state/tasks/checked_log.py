@@ -60,7 +60,7 @@ class CheckedLog(Log):
             assert self.twin.apply(self.machine.applied_index, kind, data) == result
             assert self.twin.next_due_ms() == self.machine.next_due_ms()
         before, self.seen = self.seen, self._read_tasks()
-        used = sum(task.size for task in self.seen.values())
+        used = sum(task.size for task in self.seen.values()) + self.tasks()._store.counts.key_bytes
         self.check("bound", used == self.tasks().size_bytes() < 1.55 * BOUND, used)
         if not self.is_deleting:
             self._check_removals({at: task for at, task in before.items() if at not in self.seen})

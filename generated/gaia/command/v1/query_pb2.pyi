@@ -553,10 +553,13 @@ class CountRecordsResult(_message.Message):
     ANSWERS_FIELD_NUMBER: _builtins.int
     LONGEST_PENDING_MS_FIELD_NUMBER: _builtins.int
     MEMORY_FIELD_NUMBER: _builtins.int
+    UNEVICTABLE_ANSWER_BYTES_FIELD_NUMBER: _builtins.int
     longest_pending_ms: _builtins.int
     """Time for which the pending task that waits longest has been pending, within a second; 0 if no
     task is pending.
     """
+    unevictable_answer_bytes: _builtins.int
+    """What the table of answers holds beside marked answers to sets, which can make room."""
     @_builtins.property
     def sessions(self) -> _containers.RepeatedCompositeFieldContainer[Global___RecordCount]:
         """Sessions by health."""
@@ -586,10 +589,11 @@ class CountRecordsResult(_message.Message):
         answers: _abc.Iterable[Global___RecordCount] | None = ...,
         longest_pending_ms: _builtins.int = ...,
         memory: _abc.Iterable[_cluster_pb2.TableMemory] | None = ...,
+        unevictable_answer_bytes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "longest_pending_ms", b"longest_pending_ms", "memory", b"memory", "operational_alerts", b"operational_alerts", "sessions", b"sessions", "student_alerts", b"student_alerts"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "longest_pending_ms", b"longest_pending_ms", "memory", b"memory", "operational_alerts", b"operational_alerts", "sessions", b"sessions", "student_alerts", b"student_alerts", "unevictable_answer_bytes", b"unevictable_answer_bytes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -80,6 +80,7 @@ class SnapshotRecord(_message.Message):
     FINISHED_BY_POLICY_FIELD_NUMBER: _builtins.int
     TASK_AGE_FIELD_NUMBER: _builtins.int
     ENDED_TASKS_FIELD_NUMBER: _builtins.int
+    EVICTED_KEYS_FIELD_NUMBER: _builtins.int
     WAIT_COUNTERS_FIELD_NUMBER: _builtins.int
     WAIT_FIELD_NUMBER: _builtins.int
     GRANTED_WAITS_FIELD_NUMBER: _builtins.int
@@ -197,6 +198,10 @@ class SnapshotRecord(_message.Message):
     @_builtins.property
     def ended_tasks(self) -> Global___EndedTasks:
         """Ended tasks whose dependents are not updated yet; absent if there are none."""
+
+    @_builtins.property
+    def evicted_keys(self) -> Global___EvictedKeysRecord:
+        """The idempotency keys of evicted tasks; from feature level 33."""
 
     @_builtins.property
     def wait_counters(self) -> Global___WaitCounters:
@@ -441,6 +446,7 @@ class SnapshotRecord(_message.Message):
         finished_by_policy: Global___FinishedTasks | None = ...,
         task_age: Global___TaskAge | None = ...,
         ended_tasks: Global___EndedTasks | None = ...,
+        evicted_keys: Global___EvictedKeysRecord | None = ...,
         wait_counters: Global___WaitCounters | None = ...,
         wait: Global___WaitRecord | None = ...,
         granted_waits: Global___GrantedWaits | None = ...,
@@ -497,11 +503,11 @@ class SnapshotRecord(_message.Message):
         type_pause: _task_pb2.TaskTypePause | None = ...,
         schedule: Global___ScheduleRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "evicted_keys", b"evicted_keys", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "evicted_keys", b"evicted_keys", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "lms", "groups", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "account", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students", "devices", "reporter", "place", "results", "reopened", "links", "type_pause", "schedule"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "evicted_keys", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "lms", "groups", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "account", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students", "devices", "reporter", "place", "results", "reopened", "links", "type_pause", "schedule"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1098,6 +1104,35 @@ class EvictionRecord(_message.Message):
 Global___EvictionRecord: _TypeAlias = EvictionRecord  # noqa: Y015
 
 @_typing.final
+class EvictedKeysRecord(_message.Message):
+    """EvictedKeysRecord is one bucket of the idempotency keys of evicted tasks."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BUCKET_FIELD_NUMBER: _builtins.int
+    ROWS_FIELD_NUMBER: _builtins.int
+    bucket: _builtins.int
+    """14 bits of the hash of its keys, plus 16,384 if their tasks had a retention of their own."""
+    rows: _builtins.bytes
+    """45 bytes for each key, big-endian, in the order of their times: the work time at which the task
+    finished, or with a retention of its own would have expired (8); hashes of the key (12) and of
+    the content (8); the task's number (8), owner (8) and state (1).
+    """
+    def __init__(
+        self,
+        *,
+        bucket: _builtins.int = ...,
+        rows: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bucket", b"bucket", "rows", b"rows"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___EvictedKeysRecord: _TypeAlias = EvictedKeysRecord  # noqa: Y015
+
+@_typing.final
 class TaskAge(_message.Message):
     """TaskAge is the start of the counted ageing intervals."""
 
@@ -1226,6 +1261,7 @@ class TaskRecord(_message.Message):
     ROUND_MS_FIELD_NUMBER: _builtins.int
     EARLIER_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     DROPPED_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
+    FINISH_WORK_MS_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1338,6 +1374,8 @@ class TaskRecord(_message.Message):
     """The stored bytes of output from before its round."""
     dropped_output_bytes: _builtins.int
     """The bytes of output before the stored ones."""
+    finish_work_ms: _builtins.int
+    """Work time at which a task with a key, which is no child, last finished. From feature level 33."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1416,10 +1454,11 @@ class TaskRecord(_message.Message):
         round_ms: _builtins.int = ...,
         earlier_output_bytes: _builtins.int = ...,
         dropped_output_bytes: _builtins.int = ...,
+        finish_work_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "available_ms", b"available_ms", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "has_key", b"has_key", "headers", b"headers", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "read_scope", b"read_scope", "requeue_from", b"requeue_from", "result", b"result", "retry_count", b"retry_count", "round", b"round", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "available_ms", b"available_ms", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "finish_work_ms", b"finish_work_ms", "has_key", b"has_key", "headers", b"headers", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "read_scope", b"read_scope", "requeue_from", b"requeue_from", "result", b"result", "retry_count", b"retry_count", "round", b"round", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

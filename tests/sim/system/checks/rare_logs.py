@@ -55,6 +55,8 @@ def attempts():
     log.do(resume_task_type={"task_type": "a"})
     for action in ("CANCEL", "REQUEUE", "CANCEL", "DELETE"):
         log.do(bulk_update_tasks={"action": f"BULK_ACTION_{action}", "filter": {"task_type": "a"}})
+    for key in "wxyz":  # the first ones are evicted
+        log.do(cancel_task={"task_id": log.enqueue("b", idempotency_key=key)})
     log.advance(15 * DAY)
     return log
 

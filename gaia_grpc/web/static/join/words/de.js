@@ -170,8 +170,7 @@ const words = {
     TOO_LATE: "Du wurdest abgemeldet, bevor die Antwort ankam.",
     NOT_FOUND: "Deine Lehrkraft hat diese Frage entfernt.",
     TOO_MANY_ATTEMPTS: "Für diese Frage hast du keinen Versuch mehr.",
-    TOO_MANY_ANSWERS:
-      "Deine anderen Antworten werden noch geprüft. Gib in einer Minute noch einmal ab.",
+    TOO_MANY_ANSWERS: "Für weitere Antworten ist kein Platz. Sag das deiner Lehrkraft.",
   },
   otherRefusal: (reason) => `Das hat nicht geklappt. Zeig das deiner Lehrkraft: ${reason}`,
 

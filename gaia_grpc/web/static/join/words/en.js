@@ -173,7 +173,7 @@ const words = {
     TOO_LATE: "You were signed out before it arrived.",
     NOT_FOUND: "Your teacher has taken this question away.",
     TOO_MANY_ATTEMPTS: "You have no try left for this question.",
-    TOO_MANY_ANSWERS: "Your other answers are still being marked. Hand in again in a minute.",
+    TOO_MANY_ANSWERS: "There is no room for more answers. Tell your teacher.",
   },
   /** @param {string} reason */
   otherRefusal: (reason) => `That did not work. Show this to your teacher: ${reason}`,

@@ -166,8 +166,7 @@ const words = {
     TOO_LATE: "Tu sesión se cerró antes de que llegara.",
     NOT_FOUND: "Tu profe ha quitado esta pregunta.",
     TOO_MANY_ATTEMPTS: "No te quedan intentos para esta pregunta.",
-    TOO_MANY_ANSWERS:
-      "Tus otras respuestas aún se están corrigiendo. Entrega de nuevo en un minuto.",
+    TOO_MANY_ANSWERS: "No hay espacio para más respuestas. Díselo a tu profe.",
   },
   otherRefusal: (reason) => `No ha funcionado. Enséñale esto a tu profe: ${reason}`,
 
