@@ -2,15 +2,17 @@
 
 The entry becomes a NOOP with the same term and index. So votes, commit indexes and configurations
 stay valid, which they would not after a cut. A write is acknowledged only after its whole entry is
-applied, so nothing is lost if no peer has ever got past the entry. A peer that keeps the old entry
-stops at it again, or at the next comparison of state hashes.
+applied, so nothing is lost if no peer has ever got past the entry. Each directory must prove that
+(storage/applied.py). A peer that keeps the old entry stops at it again, or at the next comparison
+of state hashes.
 """
 
 from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -28,11 +30,10 @@ from gaia_grpc.state.spanning.schedules import TIMER as SCHEDULE_TIMER
 from gaia_grpc.state.tasks.optional_fields import DEADLINE_TIMER
 from gaia_grpc.state.tasks.record import task_id_of
 from gaia_grpc.state.tasks.store import AVAILABLE_TIMER, CLAIM_TIMER
+from gaia_grpc.storage.applied import AppliedBound
 from gaia_grpc.storage.directory import DataDirectory, Identity
 from gaia_grpc.storage.stopped import read_stopped
 
-MAX_LEAD_MS = 10_000
-"""A leader that went on for longer than this after an entry has probably applied it."""
 LEVEL_COMMANDS = ("found_cluster", "raise_feature_level", "restore_cluster")
 """They fail on purpose in a version that is too old."""
 PEERS_COMMANDS = (
@@ -84,23 +85,41 @@ class Failure:
         return ""
 
 
+@dataclass(frozen=True, slots=True)
+class Risk:
+    """What is lost if a peer has applied the entry after all."""
+
+    reason: str
+    requests: Counter[tuple[str, str]]
+    """The entry's commands, by name and sender. Empty if this peer lacks the entry."""
+    later_entries: int
+    """Entries with commands, whose results may change."""
+
+
 def find_failure(path: Path) -> Failure | None:
     """Returns the first entry that a stopped peer can't apply. Raises like `read_stopped`."""
-    _, machine, entries = _read(path)
+    _, machine, entries, _ = _read(path)
     return _replay(machine, entries)
 
 
-def repair_directory(path: Path, term: int, index: int, *, write: bool) -> Failure | None:
+def repair_directory(
+    path: Path, term: int, index: int, *, write: bool, force: Callable[[Risk], None] | None = None
+) -> Failure | None:
     """Replays the log of a stopped peer up to an entry, and with `write` blanks it if it fails.
 
     Returns None if this peer lacks the entry, or has it blank. Raises `FailedPreconditionError` if
     some peer may have applied it, or if blanking can't help. Otherwise raises like `read_stopped`.
+    If only the proof is missing, `force` gets the risk, before anything is written.
     """
-    identity, machine, entries = _read(path)
+    identity, machine, entries, applied = _read(path)
     if machine.applied_index >= index:
         raise _refusal(f"{identity.node_id} has a snapshot from after that entry")
     tail = [each for each in entries if each.index >= index]
-    if not tail or tail[0].term != term or tail[0].kind is not EntryKind.COMMAND:
+    if not tail or tail[0].term != term:
+        if term <= applied.led_term or (not tail and index <= applied.last_index):
+            _go_without_proof(identity, (), force)
+        return None
+    if tail[0].kind is not EntryKind.COMMAND:
         return None
     failure = _replay(machine, [each for each in entries if each.index <= index])
     if failure is None:
@@ -109,17 +128,19 @@ def repair_directory(path: Path, term: int, index: int, *, write: bool) -> Failu
         raise _refusal(f"{identity.node_id} fails earlier, at entry {first.term}/{first.index}")
     _check_cause(failure.error)
     _check_nothing_followed(tail)
+    if applied.covers(term, index):
+        _go_without_proof(identity, tail, force)
     if write:
         _blank_first(path, identity, tail)
     return failure
 
 
-def _read(path: Path) -> tuple[Identity, StateMachine, list[Entry]]:
-    """Returns the state of the peer's snapshot, and the entries after it."""
+def _read(path: Path) -> tuple[Identity, StateMachine, list[Entry], AppliedBound]:
+    """Returns the state of the peer's snapshot, the entries after it, and which were applied."""
     with read_stopped(path) as stopped:
         machine = load_snapshot(stopped)
         entries = [each for each in stopped.restored.entries if each.index > machine.applied_index]
-        return stopped.identity, machine, entries
+        return stopped.identity, machine, entries, stopped.applied
 
 
 def _replay(machine: StateMachine, entries: Sequence[Entry]) -> Failure | None:
@@ -143,15 +164,39 @@ def _check_cause(error: ApplyError) -> None:
 
 
 def _check_nothing_followed(tail: Sequence[Entry]) -> None:
-    stamp_ms = command_pb2.Command.FromString(tail[0].data).elapsed_ms
     for entry in (each for each in tail if each.kind is EntryKind.COMMAND):
-        lead_ms = command_pb2.Command.FromString(entry.data).elapsed_ms - stamp_ms
         # A new leader takes commands only after it has applied all earlier entries.
-        if entry.term > tail[0].term or lead_ms > MAX_LEAD_MS:
+        if entry.term > tail[0].term:
             raise _refusal(
                 f"the cluster went on after that entry, as entry {entry.index} shows. If the "
                 "other peers serve, replace this one; otherwise install the previous version"
             )
+
+
+def _go_without_proof(
+    identity: Identity, tail: Sequence[Entry], force: Callable[[Risk], None] | None
+) -> None:
+    reason = (
+        f"{identity.node_id} may have applied that entry: it has got past it before, or was killed "
+        "or ran an older version since then"
+    )
+    if force is None:
+        raise _refusal(
+            f"{reason}. Install a version that gets past it, or see what --force would risk"
+        )
+    requests = Counter(each for entry in tail[:1] for each in _requests_in(entry.data))
+    force(Risk(reason, requests, sum(each.kind is EntryKind.COMMAND for each in tail[1:])))
+
+
+def _requests_in(data: bytes, outer_sender: str = "") -> Iterator[tuple[str, str]]:
+    """Yields the name and the sender of each command."""
+    command = command_pb2.Command.FromString(data)
+    sender = command.principal or command.client_id or outer_sender
+    if parts := [*command.bundle.commands, *command.merged_calls.bodies]:
+        for each in parts:
+            yield from _requests_in(each, sender)
+    else:
+        yield command.WhichOneof("body") or "unknown", sender
 
 
 def _blank_first(path: Path, identity: Identity, tail: Sequence[Entry]) -> None:

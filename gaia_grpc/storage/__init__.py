@@ -3,6 +3,7 @@
 api.py                the interface that the node uses
 directory.py          opens, locks and creates a data directory; the peer's identity
 stopped.py            reads the directory of a stopped peer, without changing it
+applied.py            what a peer may ever have applied, for `gaia repair`
 
 sqlite_log.py         the log, in SQLite
 database.py           one SQLite database: opening, transactions, errors

@@ -3,6 +3,7 @@
     DIR/lock                held (flock) while a process uses the directory; holds its pid
     DIR/raft.db (-wal)      meta rows, hard state, entries: see `sqlite_log`
     DIR/acknowledged.mark   number of the last acknowledged commit: see `wal_check`
+    DIR/applied.mark        an index above which nothing was ever applied: see `applied`
     DIR/snapshots/          snapshot files: see `snapshots`
 
 Each new directory gets a new `peer_uuid`. So a peer whose directory was wiped has another identity,
@@ -19,11 +20,12 @@ import sqlite3
 import uuid
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import ExitStack
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from gaia_grpc.errors import IdentityRefusedError, StartupError, invariant
-from gaia_grpc.raft.types import Entry, EntryId, HardState, NodeId, SnapshotMeta
+from gaia_grpc.raft.types import Entry, EntryId, HardState, NodeId, Restored, SnapshotMeta
+from gaia_grpc.storage.applied import AppliedBound, AppliedNote, find_bound
 from gaia_grpc.storage.database import APPLICATION_ID, Database, fsync_directory, translate
 from gaia_grpc.storage.rows import base_crc, damaged, hard_state_crc, meta_crc
 from gaia_grpc.storage.snapshots import FileSnapshotStore
@@ -63,6 +65,15 @@ class Identity:
     peer_uuid: str
     cluster_id: str | None
     boot: int
+    noted_boot: int = field(default=0, compare=False)
+    """The last boot by a version that keeps the note of applied entries true."""
+    led_term: int = field(default=0, compare=False)
+    """See `AppliedBound`."""
+
+    def applied_bound(self, note: AppliedNote, restored: Restored) -> AppliedBound:
+        """Returns what the peer may have applied, while it is stopped."""
+        noted_index = note.read() if self.noted_boot == self.boot else None
+        return find_bound(noted_index, self.led_term, self.node_id, restored)
 
 
 class DataDirectory:
@@ -79,8 +90,13 @@ class DataDirectory:
         log: SqliteLog,
         snapshots: FileSnapshotStore,
         identity: Identity,
+        applied: AppliedNote,
+        applied_index: int,
     ) -> None:
         """Use `open`."""
+        self.applied = applied
+        self.applied_index = applied_index
+        """No earlier process has applied a later entry; see `AppliedBound.last_index`."""
         self.path = path
         self.log = log
         self.snapshots = snapshots
@@ -125,13 +141,12 @@ class DataDirectory:
             snapshots.drop_newer(restored.snapshot)
             if restored.snapshot is not None:
                 snapshots.drop_older(restored.snapshot)
-            identity = replace(identity, boot=identity.boot + 1)
-            with database.transaction("counting the boot") as connection:
-                write_meta(connection, "boot", str(identity.boot))
-                write_hard_state(connection, restored.hard_state, log.number + 1)
-            log.acknowledge(log.number + 1)
+            applied = _open_note(path)
+            undo.callback(applied.close)
+            bound = identity.applied_bound(applied, restored)
+            identity = _count_boot(identity, database, log, applied, bound)
             undo.pop_all()
-        return cls(path, lock, database, log, snapshots, identity)
+        return cls(path, lock, database, log, snapshots, identity, applied, bound.last_index)
 
     @classmethod
     def restore(
@@ -220,6 +235,11 @@ class DataDirectory:
         self.log.acknowledge(number)
         self._identity = replace(self._identity, cluster_id=cluster_id)
 
+    def note_applied(self, index: int) -> None:
+        """Notes how far this process has got, once it applies no more entries."""
+        if self._lock >= 0:
+            self.applied.write(max(self.applied_index, index))
+
     def close(self) -> None:
         """Closes the log and releases the directory; idempotent."""
         if self._lock < 0:
@@ -227,8 +247,32 @@ class DataDirectory:
         try:
             self.log.close()
         finally:
+            self.applied.close()
             os.close(self._lock)
             self._lock = -1
+
+
+def _open_note(path: Path) -> AppliedNote:
+    try:
+        return AppliedNote(path)
+    except OSError as error:
+        raise StartupError(f"{path}: can't be written: {error.strerror}") from error
+
+
+def _count_boot(
+    identity: Identity, database: Database, log: SqliteLog, note: AppliedNote, bound: AppliedBound
+) -> Identity:
+    """Also notes what earlier processes may have applied, if they have not done so."""
+    boot = identity.boot + 1
+    if identity.noted_boot != identity.boot:  # an older version has run since the note was written
+        note.withdraw()
+    with database.transaction("counting the boot") as connection:
+        for key, value in (("boot", boot), ("noted_boot", boot), ("led_term", bound.led_term)):
+            write_meta(connection, key, str(value))
+        write_hard_state(connection, log.hard_state, log.number + 1)
+    log.acknowledge(log.number + 1)
+    note.write(bound.last_index)
+    return replace(identity, boot=boot, noted_boot=boot, led_term=bound.led_term)
 
 
 def _open_snapshots(path: Path) -> FileSnapshotStore:
@@ -364,6 +408,5 @@ def read_identity(database: Database, path: Path) -> Identity:
     missing = [key for key in ("format", "node_id", "peer_uuid", "boot") if key not in meta]
     if missing:
         raise damaged(str(database.path), f"the meta row {missing[0]} is missing")
-    return Identity(
-        NodeId(meta["node_id"]), meta["peer_uuid"], meta.get("cluster_id"), int(meta["boot"])
-    )
+    numbers = [int(meta.get(key, 0)) for key in ("boot", "noted_boot", "led_term")]
+    return Identity(NodeId(meta["node_id"]), meta["peer_uuid"], meta.get("cluster_id"), *numbers)

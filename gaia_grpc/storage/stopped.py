@@ -18,6 +18,7 @@ from pathlib import Path
 
 from gaia_grpc.errors import StartupError, StorageError
 from gaia_grpc.raft.types import Restored
+from gaia_grpc.storage.applied import NOTE_NAME, AppliedBound, AppliedNote
 from gaia_grpc.storage.database import Database
 from gaia_grpc.storage.directory import (
     DATABASE_NAME,
@@ -41,6 +42,7 @@ class StoppedDirectory:
     identity: Identity
     restored: Restored
     snapshots: FileSnapshotStore
+    applied: AppliedBound
 
 
 @contextmanager
@@ -53,9 +55,11 @@ def read_stopped(path: Path) -> Iterator[StoppedDirectory]:
         stack.callback(os.close, _lock(path))
         copy = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="gaia-read-")))
         try:
-            for name in (DATABASE_NAME, f"{DATABASE_NAME}-wal", MARK_NAME):
+            for name in (DATABASE_NAME, f"{DATABASE_NAME}-wal", MARK_NAME, NOTE_NAME):
                 if (path / name).exists():
                     shutil.copyfile(path / name, copy / name)
+            note = AppliedNote(copy)
+            stack.callback(note.close)
             mark = Mark(copy / MARK_NAME)
         except OSError as error:
             raise StartupError(f"{path}: can't be read: {error}") from error
@@ -70,7 +74,9 @@ def read_stopped(path: Path) -> Iterator[StoppedDirectory]:
             restored = SqliteLog(database, mark, snapshots).load()
         except StorageError as error:
             raise type(error)(error.message.replace(str(copy), str(path))) from error
-        yield StoppedDirectory(identity, restored, snapshots)
+        yield StoppedDirectory(
+            identity, restored, snapshots, identity.applied_bound(note, restored)
+        )
 
 
 def _lock(path: Path) -> int:

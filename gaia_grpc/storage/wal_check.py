@@ -114,7 +114,7 @@ def _ends_commit(head: bytes) -> bool:
 
 
 class Mark:
-    """The number of the last acknowledged commit, as far as the operating system kept it."""
+    """A number in a file, such as the last acknowledged commit, as far as the system kept it."""
 
     def __init__(self, path: Path) -> None:
         self._descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
@@ -138,6 +138,11 @@ class Mark:
         """Makes the mark at least `number`, durably. Raises `OSError`."""
         if number > self.read():
             self.write(number)
+        os.fsync(self._descriptor)
+
+    def clear(self) -> None:
+        """Makes the mark 0, durably, also on a full disk. Raises `OSError`."""
+        os.ftruncate(self._descriptor, 0)
         os.fsync(self._descriptor)
 
     def close(self, *, sync: bool) -> None:

@@ -2,6 +2,7 @@
 
 import json
 import shlex
+from contextlib import closing
 from dataclasses import replace
 from unittest.mock import Mock
 
@@ -21,6 +22,7 @@ from gaia_grpc.state.base.failure import command_failed
 from gaia_grpc.state.base.timers import Timers
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.storage.directory import DataDirectory
+from gaia_grpc.storage.sqlite_log import write_hard_state, write_meta
 from tests.state.harness import Log, command
 from tests.support.buggy_peer import STUDENT, plant
 from tests.support.failed_log import HARMLESS, POISONED, TERM, FailedLog, files_of, stored
@@ -46,9 +48,9 @@ def run(failed, capsys):
 def refusal(failed, run):
     """Returns the message of a repair that fails and changes nothing, even with --yes."""
 
-    def refusal(index):
-        before = files_of(failed.store())
-        code, said = run(index, "--yes")
+    def refusal(index, *flags, **how):
+        before = files_of(failed.store(**how))
+        code, said = run(index, "--yes", *flags)
         assert (code, files_of(failed.path)) == (1, before), said
         return said
 
@@ -77,7 +79,7 @@ def test_for_a_command_of_the_peers_it_names_no_sender(failed, run, monkeypatch)
 
 def test_only_that_entry_changes_and_a_second_run_changes_nothing(failed, run):
     index = failed.add(**POISONED)
-    failed.add(**HARMLESS, after_ms=10_000)
+    failed.add(**HARMLESS, after_ms=60_000)
     failed.add(term=TERM + 1, kind=EntryKind.NOOP)
     before = stored(failed.store())
     code, said = run(index, "--yes")
@@ -114,12 +116,64 @@ def test_it_refuses_if_an_earlier_entry_fails(failed, refusal):
     assert f"fails earlier, at entry {TERM}/{first}" in refusal(failed.add(**POISONED))
 
 
-@pytest.mark.parametrize("later", [{"term": TERM + 1}, {"after_ms": 10_001}])
-def test_it_refuses_if_the_cluster_went_on(failed, refusal, later):
+def test_it_refuses_if_a_later_leader_went_on(failed, refusal):
     index = failed.add(**POISONED)
     failed.add(**HARMLESS)
-    failed.add(**HARMLESS, **later)
-    assert f"went on after that entry, as entry {index + 2} shows" in refusal(index)
+    failed.add(**HARMLESS, term=TERM + 1)
+    assert f"went on after that entry, as entry {index + 2} shows" in refusal(index, "--force")
+
+
+@pytest.mark.parametrize("was_killed", [False, True])
+def test_it_refuses_an_entry_that_the_peer_may_have_applied(failed, refusal, run, was_killed):
+    index = failed.add(**POISONED)
+    assert "n1 may have applied" in refusal(index, applied=None if was_killed else index)
+    DataDirectory.open(failed.path, "n1").close()  # a start that does not get as far
+    assert run(index)[0] == 1
+
+
+def test_the_proof_outlives_starts_but_not_a_run_of_an_older_version(failed, run):
+    index = failed.add(**POISONED)
+    DataDirectory.open(failed.store(applied=index - 1), "n1").close()
+    assert run(index)[0] == 0
+    older = DataDirectory.open(failed.path, "n1")
+    with closing(older), older._database.transaction("counting the boot") as connection:
+        write_meta(connection, "boot", str(older.identity().boot + 1))
+        write_hard_state(connection, older.log.hard_state, older.log.number + 1)
+    assert run(index)[0] == 1
+    DataDirectory.open(failed.path, "n1").close()
+    assert run(index)[0] == 1
+
+
+@pytest.mark.parametrize(("voted_for", "code"), [("n1", 1), ("n2", 0)])
+def test_a_killed_leader_may_have_applied_an_entry_that_its_disk_lacks(
+    failed, run, voted_for, code
+):
+    index = failed.add(**HARMLESS) + 1
+    failed.store(voted_for=voted_for, applied=None)
+    for _ in range(2):
+        assert (run(index)[0], run(index, term=TERM + 1)[0]) == (code, 0)
+        DataDirectory.open(failed.path, "n1").close()
+
+
+def test_force_first_prints_what_may_be_lost(failed, run, monkeypatch, capsys):
+    calls = [command(**each).SerializeToString() for each in (HARMLESS, HARMLESS)]
+    merged = {"bodies": calls, "request_ids": [""] * 2, "digests": [b""] * 2, "numbers": [0] * 2}
+    parts = command(merged_calls=merged, client_id="c-1"), command(**POISONED, principal="lms")
+    index = failed.add(bundle={"commands": [each.SerializeToString() for each in parts]})
+    failed.add(**HARMLESS)
+    before = files_of(failed.store(applied=None))
+    code, said = run(index, "--force")
+    assert (code, files_of(failed.path), STUDENT in said) == (0, before, False)
+    assert "  2 enqueue_tasks from c-1\n  1 enqueue_tasks from lms\n" in said
+    assert "1 later command may change" in said
+    blank, printed = repair._blank_first, []
+    monkeypatch.setattr(
+        repair, "_blank_first", lambda *at: (printed.append(capsys.readouterr().err), blank(*at))
+    )
+    assert run(index, "--force", "--yes")[0] == 0
+    assert "from lms" in printed[0]
+    assert stored(failed.path).entries[index - 1].kind is EntryKind.NOOP
+    assert run(index, "--yes")[0] == 0, "an interrupted repair is repeated"
 
 
 UNKNOWN = b"\xfa\x3f\x00"

@@ -10,11 +10,12 @@ from gaia_grpc.errors import ConfigurationRefusedError, InvariantError
 from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.node.loop.apply_failure import MAX_EXCEPTIONS
 from gaia_grpc.node.topics import TopicBoard
-from gaia_grpc.raft.types import Entry, EntryKind
+from gaia_grpc.raft.types import Entry, EntryId, EntryKind
 from gaia_grpc.state.base.commands import stamp
 from gaia_grpc.state.base.failure import ApplyError
 from gaia_grpc.state.locks.store import LockStore
-from tests.state.harness import Log, command
+from gaia_grpc.storage.stopped import read_stopped
+from tests.state.harness import START_MS, Log, command
 from tests.support.buggy_peer import STUDENT, plant
 from tests.support.failed_log import HARMLESS, POISONED
 from tests.support.local_cluster import LocalCluster, engine_of, running, until
@@ -156,3 +157,41 @@ async def test_a_peer_warns_at_its_start_if_it_holds_timers(tmp_path, is_held):
         async with running(cluster):
             await cluster.leader()
     assert [each["event"] for each in events].count("timers_held") == is_held
+
+
+async def test_a_peer_notes_what_it_has_applied_and_withdraws_that_before_it_answers(tmp_path):
+    def bound():
+        with read_stopped(tmp_path / "n1") as stopped:
+            return stopped.applied
+
+    cluster = LocalCluster(tmp_path, ("n1",))
+    for _ in range(2):
+        async with running(cluster):
+            driver = cluster.drivers[await cluster.leader()]
+            task = encoded(enqueue_tasks={"tasks": [{"task_type": "a"}]})
+            applied = await driver.propose(task, timeout_s=PATIENCE_S)
+            assert cluster.directories["n1"].applied.read() is None
+            await cluster.stop("n1")
+        assert bound() == (driver.status().applied_index, 0)
+        assert bound().covers(applied.term, applied.index)
+
+
+def test_the_note_stays_until_an_entry_above_it_has_been_applied(monkeypatch):
+    plant(monkeypatch.setattr)
+    applier, seen = Applier(Log().machine, TopicBoard()), []
+    noted = applier.machine.applied_index + 1
+    applier.on_passing = noted, lambda: seen.append(caller.set_result.called)
+    applier.expect(EntryId(1, noted + 1), caller := Mock(done=lambda: False), 0)
+
+    def apply(**fields):
+        data = stamp(encoded(**fields), START_MS, START_MS)
+        applier.committed([Entry(1, applier.machine.applied_index + 1, EntryKind.COMMAND, data)])
+        applier.run()
+
+    apply(**HARMLESS)
+    with pytest.raises(ApplyError):
+        apply(**POISONED)
+    assert seen == []
+    apply(**HARMLESS)
+    apply(**HARMLESS)
+    assert (seen, caller.set_result.called) == ([False], True)

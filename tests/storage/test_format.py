@@ -73,12 +73,13 @@ def test_file_layout(directory: Path) -> None:
         ]
         assert connection.execute("SELECT * FROM base").fetchall() == [(1, 0, 0, base_crc(0, 0))]
         meta = dict(connection.execute("SELECT key, value FROM meta"))
-        assert set(meta) == {"format", "node_id", "peer_uuid", "boot", "cluster_id"}
+        numbers = {"boot", "noted_boot", "led_term"}
+        assert set(meta) == {"format", "node_id", "peer_uuid", "cluster_id", *numbers}
         assert (meta["format"], meta["node_id"], meta["cluster_id"]) == ("1", "n1", "c1")
     finally:
         connection.close()
     names = {file.name for file in directory.iterdir()}
-    assert names == {"lock", "raft.db", "acknowledged.mark", "snapshots"}
+    assert names == {"lock", "raft.db", "acknowledged.mark", "applied.mark", "snapshots"}
 
 
 def test_bytes_of_a_snapshot(tmp_path: Path) -> None:

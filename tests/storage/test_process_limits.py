@@ -61,7 +61,7 @@ def test_a_write_error_without_a_limit_is_fatal(directory: Path) -> None:
     with pytest.raises(StorageFailedError), opened._database.transaction("writing"):
         raise error
     assert sorted(os.listdir(directory / "n1")) == [
-        "acknowledged.mark", "lock", "raft.db", "raft.db-wal", "snapshots",
+        "acknowledged.mark", "applied.mark", "lock", "raft.db", "raft.db-wal", "snapshots",
     ]  # fmt: skip
 
 

@@ -41,16 +41,22 @@ class FailedLog:
         self._added.append((term, kind, data if kind is EntryKind.COMMAND else b""))
         return len(self.entries)
 
-    def store(self):
-        """Writes the directory, with its last commit still in the journal."""
+    def store(self, *, voted_for="n2", applied=0):
+        """Writes the directory, with its last commit still in the journal.
+
+        The peer has noted that it has applied so many entries; with None it has no note.
+        """
         running = self.path.with_name("running")
         directory = DataDirectory.open(running, "n1")
         entries = tuple(self.entries)
-        state = HardState(entries[-1].term, "n2", len(entries) - 1)
+        state = HardState(entries[-1].term, voted_for, len(entries) - 1)
         directory.log.write([WriteBatch(1, state, entries)])
         writer = directory.snapshots.create(self.snapshot)
         writer.write(self._content)
         writer.commit()
+        directory.note_applied(applied or 0)
+        if applied is None:
+            directory.applied.withdraw()
         shutil.copytree(running, self.path)
         directory.close()
         return self.path

@@ -14,6 +14,7 @@ import pytest
 from google.protobuf.duration_pb2 import Duration
 
 from gaia_grpc.cli.school_option import SCHOOL
+from gaia_grpc.cli.upkeep import repair
 from gaia_grpc.client import Usage
 from tests.cli.options.program import run
 
@@ -169,8 +170,8 @@ CASES = [
          passphrase=PASSPHRASE),
     case("restore key --drill --json", "cli.upkeep.backup._try", json_output=True),
     case("restore key --copies-to co", "cli.upkeep.backup._unpack", target=Path("co")),
-    case("repair 2/167 --data-dir da --yes", "offline.repair.repair_directory", path=Path("da"),
-         write=True),
+    case("repair 2/167 --data-dir da --yes --force", "offline.repair.repair_directory",
+         path=Path("da"), write=True, force=repair._warn),
     case(f"doctor --cluster {CLUSTER} --data-dir da --backups ba --passphrase-file passphrase"
          " --nats-config na --pages https://pages.example --timeout 7 --credentials operator.json",
          "cli.upkeep.doctor._check_all",

@@ -12,6 +12,7 @@ from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.node.api import ReadConsistency
+from gaia_grpc.node.loop.applier import Applier
 from gaia_grpc.services.ingress import read
 from gaia_grpc.services.port.quorum import Quorum
 from tests.chaos.caller import OPTIONS
@@ -121,7 +122,19 @@ async def note_serving(world):
         await asyncio.sleep(0.5)
 
 
+def check_notes(world):
+    """`gaia repair` trusts the note, so no peer may answer for an entry above it."""
+
+    def check(peer, applier, index):
+        noted = peer.server.hosted.log._directory.applied.read()
+        is_true = noted is None or index <= max(noted, applier.restored_index)
+        world.expect(is_true, f"{peer.name} has applied {index}, but noted {noted}")
+
+    before(Applier, "_wake", check)
+
+
 async def monitor(world):
+    check_notes(world)
     checks = [check_holdings(world), note_serving(world)]
     for check in (check_health, check_catching_up, check_cut_off):
         checks += [check(world, peer) for peer in world.peers]
