@@ -245,6 +245,42 @@ groups:
           summary: The log time of {{ $labels.job }} does not fit the clocks of its peers.
           description: "`gaia doctor` says by how much, and what to do."
 
+      - alert: GaiaTimersHeld
+        expr: gaia_timers_held == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} holds its timers."
+          description: While it leads, nothing expires, is retried or is erased. Finish the repair, and restart it without --hold-timers.
+
+      - alert: GaiaErasureFailed
+        # The peer tries again after two minutes.
+        expr: gaia_erasure_failed == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} can't erase deleted data from the NATS servers."
+          description: Its log gives the reason in a line with erasure_given_up.
+
+      - alert: GaiaAuditNotWritten
+        expr: gaia_audit_failing == 1 or increase(gaia_audit_dropped_records_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} serves calls that its audit log lacks."
+          description: Its log gives the reason in a line with `audit not written`. Without one, its disk hangs or is too slow.
+
+      - alert: GaiaFeatureLevelPinned
+        expr: max by (job) (gaia_feature_level) < min by (job) (gaia_software_feature_level)
+        for: 1d
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} has stayed at feature level {{ $value }} for a day, and lacks the fixes of the newer one."
+          description: Upgrade all peers, remove GAIA_CONSENSUS_MAX_FEATURE_LEVEL, and restart each.
+
       - alert: GaiaBackupOld
         # One peer that knows of a backup is enough. A time in the future does not count. The last
         # line is for peers without a data directory, which forget the time when they restart.

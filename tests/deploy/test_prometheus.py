@@ -53,6 +53,15 @@ def member(reachable, storing, catching_up="0+0x130"):
     }
 
 
+def mode(name, values=ALWAYS):
+    return peer(NORTH) | {f"{name}{{{NORTH}}}": values}
+
+
+def levels(cluster, software):
+    values = {"writable": 1, "feature_level": cluster, "software_feature_level": software}
+    return {f"gaia_{name}{{{NORTH}}}": f"{each}+0x1500" for name, each in values.items()}
+
+
 def hours_ago(hours):
     return f"{-hours * 3_600}+0x130"
 
@@ -162,6 +171,23 @@ CASES = {
         10,
         [f"Gaia{name} gaia-north" for name in ("LimitPaused", "BudgetLow", "BudgetSpent")],
     ),
+    "timers are held for a short repair": (mode("gaia_timers_held"), 14, []),
+    "timers stay held": (mode("gaia_timers_held"), 16, ["GaiaTimersHeld gaia-north"]),
+    "an erasure succeeds at its second attempt": (mode("gaia_erasure_failed", "1 1 0+0x9"), 6, []),
+    "erasures fail": (mode("gaia_erasure_failed"), 6, ["GaiaErasureFailed gaia-north"]),
+    "the audit log is not written": (
+        mode("gaia_audit_failing") | mode("gaia_audit_dropped_records_total", "0+5x9"),
+        3,
+        ["GaiaAuditNotWritten gaia-north"],
+    ),
+    "audit records were dropped between two scrapes": (
+        mode("gaia_audit_failing", "0+0x9") | mode("gaia_audit_dropped_records_total", "0 5+0x9"),
+        9,
+        ["GaiaAuditNotWritten gaia-north"],
+    ),
+    "an upgrade is on trial": (levels(32, 33), 1_400, []),
+    "an upgrade is not finished": (levels(32, 33), 1_450, ["GaiaFeatureLevelPinned gaia-north"]),
+    "an upgrade is finished": (levels(33, 33), 1_450, []),
     "log time has skipped": (
         peer(NORTH) | {f'gaia_operational_alerts{{{NORTH},pattern="clock_skipped"}}': ALWAYS},
         10,

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from gaia.access.v1 import access_pb2
 from gaia.cluster.v1 import cluster_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.session.v1 import session_pb2
@@ -22,10 +23,12 @@ from prometheus_client.parser import text_string_to_metric_families
 from gaia_grpc.common.histogram import DISK_BOUNDS_S, SNAPSHOT_BOUNDS_S, Histogram
 from gaia_grpc.errors import ConfigError, OutcomeUnknownError, StartupError
 from gaia_grpc.node.api import LogTimes, Resources
+from gaia_grpc.services.access.audit import AuditLog
 from gaia_grpc.services.monitoring import families, page
 from gaia_grpc.services.monitoring.certificates import ServedCertificates
 from gaia_grpc.services.monitoring.page import MetricsPage
 from gaia_grpc.services.monitoring.reading import Reader
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.tls.folder import TlsFolder, create
 from tests.support.local_cluster import until
 from tests.support.secure_peer import serve_school
@@ -46,11 +49,10 @@ async def paged(
     writes, snapshots = Histogram(DISK_BOUNDS_S), Histogram(SNAPSHOT_BOUNDS_S)
     for seconds in (0.0004, 0.002, 0.002, 60.0):
         writes.add(seconds)
-    times = LogTimes(writes, snapshots, leaders=3, disk_full=True)
+    times = LogTimes(writes, snapshots, leaders=3, disk_full=True, erasure_failed=True)
     port = peer.port
-    reader = Reader(
-        peer.node, lambda: times, port.calls, port.metric_gate, port.services.last_backup
-    )
+    last_backup, audit = port.services.last_backup, port.services.audit
+    reader = Reader(peer.node, lambda: times, port.calls, port.metric_gate, last_backup, audit)
     certificates = None if folder is None else ServedCertificates(folder)
     served = MetricsPage(
         config, reader, lambda: port.health.serving, port.services.guard, certificates
@@ -129,6 +131,31 @@ async def test_the_page_has_what_the_peer_did(monkeypatch: pytest.MonkeyPatch) -
     assert value(found, "gaia_disk_full") == 1
     assert value(found, "process_open_fds") > 3
     assert not any("ana" in text for _, labels in found for _, text in labels)
+
+
+@pytest.mark.parametrize("is_held", [False, True])
+async def test_the_page_shows_held_timers_a_failed_erasure_and_a_pinned_level(is_held) -> None:
+    async with serve_peer() as peer, paged(peer) as served:
+        peer.node.set_status(holds_timers=is_held, feature_level=FEATURE_LEVEL - 1)
+        found = await samples(served)
+    assert (value(found, "gaia_timers_held"), value(found, "gaia_erasure_failed")) == (is_held, 1)
+    assert value(found, "gaia_software_feature_level") == FEATURE_LEVEL
+
+
+async def test_the_page_shows_an_audit_log_that_is_not_written(tmp_path: Path) -> None:
+    async def after_a_record():
+        audit.note(access_pb2.AuditEvent(method="m"))
+        await audit.write()
+        found = await samples(served)
+        return value(found, "gaia_audit_failing"), value(found, "gaia_audit_dropped_records_total")
+
+    async with serve_peer() as peer:
+        audit = peer.port.services.audit = AuditLog(tmp_path / "lost/audit", peer.node)
+        async with paged(peer) as served:
+            assert await after_a_record() == (1, 1)
+            (tmp_path / "lost").mkdir()
+            assert await after_a_record() == (0, 1)
+        await audit.close()
 
 
 async def test_internal_errors_are_counted_from_zero(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -57,6 +57,8 @@ class Erasure:
         self._since_s = 0.0
         self._pause_s = DELAY_S
         self._failure = ""
+        self.has_failed = False
+        """Whether the last attempt that has ended left deleted data on the servers."""
         self._expiries = Expiries()
         self._task: asyncio.Task[None] | None = None
 
@@ -111,11 +113,12 @@ class Erasure:
             await self._erase(deletion_index, self._closed_at_bytes)
         except GaiaError as error:
             log.warning("erasure_given_up", message=error.message)
-            self._failure = error.message
+            self._failure, self.has_failed = error.message, True
             self._since_s, self._pause_s = self._loop.time(), min(2 * self._pause_s, _MAX_PAUSE_S)
         else:
             log.info("erased", deletion_index=deletion_index)
             self._erased_index, self._pause_s = deletion_index, DELAY_S
+            self.has_failed = False
 
     async def _erase(self, deletion_index: int, closed_at_bytes: int) -> None:
         block_bytes, latest = self._stream.block_size_bytes, self._snapshots.latest

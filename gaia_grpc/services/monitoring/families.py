@@ -27,9 +27,11 @@ from gaia_grpc import __version__
 from gaia_grpc.common.histogram import Histogram
 from gaia_grpc.common.usage_bounds import MICROS
 from gaia_grpc.node.api import LogTimes, NodeStatus, RoleName
+from gaia_grpc.services.access.audit import AuditLog
 from gaia_grpc.services.metrics.gate import MetricGate
 from gaia_grpc.services.monitoring.reading import Reading
 from gaia_grpc.services.port.call_counts import CallCounts
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 
 TASK_STATES: Final = (
     "pending", "scheduled", "claimed", "completed", "failed", "cancelled", "blocked",
@@ -53,10 +55,18 @@ def families(reading: Reading) -> Iterator[Metric]:
         "When the last backup was written and verified; 0 if this peer knows of none",
         reading.last_backup_ms / 1000,
     )
+    yield from _of_audit(reading.audit)
     yield from _of_calls(reading.calls.ended)
     yield _gauge("gaia_calls_running", "Calls with one answer that run now", reading.calls.running)
     yield _gauge("gaia_streams_open", "Subscriptions and watches", reading.calls.streams)
     yield from _of_student_metrics(reading.gate)
+
+
+def _of_audit(audit: AuditLog | None) -> Iterator[Metric]:
+    text = "1 while this peer drops records of its audit log"
+    yield _gauge("gaia_audit_failing", text, audit is not None and audit.is_failing)
+    text = "Records that this peer could not write to its audit log"
+    yield _counter("gaia_audit_dropped_records", text, 0 if audit is None else audit.dropped)
 
 
 def _of_state(reading: Reading) -> Iterator[Metric]:
@@ -83,6 +93,8 @@ def _of_status(status: NodeStatus) -> Iterator[Metric]:
     yield _gauge("gaia_raft_applied_index", "Newest applied entry", status.applied_index)
     yield _gauge("gaia_raft_members", "Members of the cluster", len(status.members))
     yield _gauge("gaia_feature_level", "Feature level of the cluster", status.feature_level)
+    yield _gauge("gaia_software_feature_level", "Highest level of this version", FEATURE_LEVEL)
+    yield _gauge("gaia_timers_held", "1 if the peer runs with --hold-timers", status.holds_timers)
     if leads:
         lag = _labelled("gaia_raft_member_lag_entries", "Entries that a member lacks", "member")
         reachable = _labelled("gaia_raft_member_reachable", "1 if a member answers", "member")
@@ -115,6 +127,8 @@ def _of_log(times: LogTimes) -> Iterator[Metric]:
     yield _counter("gaia_raft_leader_changes", "New leaders that this peer saw", times.leaders)
     text = "1 if the log or the leader's snapshot found no space"
     yield _gauge("gaia_disk_full", text, times.disk_full)
+    text = "1 if this peer has failed to erase deleted data from the servers of its stream"
+    yield _gauge("gaia_erasure_failed", text, times.erasure_failed)
     for name, text, histogram in (
         ("gaia_log_write_seconds", "Time of a write to the log, fsync included", times.writes),
         ("gaia_snapshot_seconds", "Time to take a snapshot", times.snapshots),

@@ -214,9 +214,8 @@ def make_page(
     tls: PeerCredentials | None,
 ) -> MetricsPage:
     """Returns the page of a peer, which is not open yet."""
-    reader = Reader(
-        replicated, snapshots.times, port.calls, port.metric_gate, port.services.last_backup
-    )
+    last_backup, audit = port.services.last_backup, port.services.audit
+    reader = Reader(replicated, snapshots.times, port.calls, port.metric_gate, last_backup, audit)
     certificates = None if tls is None else ServedCertificates(tls.folder)
     return MetricsPage(
         config, reader, lambda: port.health.serving, port.services.guard, certificates

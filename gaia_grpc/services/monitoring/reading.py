@@ -10,6 +10,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import LogTimes, NodeStatus, ReadConsistency, ReplicatedLog
+from gaia_grpc.services.access.audit import AuditLog
 from gaia_grpc.services.ingress import read
 from gaia_grpc.services.last_backup import LastBackup
 from gaia_grpc.services.metrics.gate import MetricGate
@@ -29,6 +30,8 @@ class Reading:
     gate: MetricGate
     last_backup_ms: int
     """By this peer's clock; 0 if it knows of none."""
+    audit: AuditLog | None
+    """None in an open cluster."""
     times: LogTimes | None = None
     """None before the peer takes part in its cluster."""
     queue: task_pb2.GetQueueStatsResponse | None = None
@@ -49,16 +52,19 @@ class Reader:
         calls: Calls,
         gate: MetricGate,
         last_backup: LastBackup,
+        audit: AuditLog | None,
     ) -> None:
         self._log = log
         self._times = times
         self._calls = calls
         self._gate = gate
         self._last_backup = last_backup
+        self._audit = audit
 
     async def read(self) -> Reading:
         status, times = self._log.status(), self._times()
-        own = status, self._calls, self._gate, self._last_backup.wall_ms(status.cluster_id), times
+        backup_ms = self._last_backup.wall_ms(status.cluster_id)
+        own = status, self._calls, self._gate, backup_ms, self._audit, times
         if not status.has_state:
             return Reading(*own)
         try:

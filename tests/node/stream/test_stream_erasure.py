@@ -95,6 +95,7 @@ async def test_failed_erasures_back_off_and_the_next_deletion_begins_with_the_us
     async def fill_snapshots(size_bytes):
         times_s.append(asyncio.get_running_loop().time())
         cell.servers.has_room = len(times_s) == 5
+        assert log.times().erasure_failed == (len(times_s) > 2)
         await MemoryStream.fill_snapshots(stream, size_bytes)
 
     monkeypatch.setattr(erasure, "DELAY_S", 0.25)
@@ -111,6 +112,7 @@ async def test_failed_erasures_back_off_and_the_next_deletion_begins_with_the_us
             pauses_s = [later - earlier for earlier, later in pairwise(times_s)]
             assert pauses_s == pytest.approx([0.25, 0.5, 1, 1], abs=0.1)
             assert cell.servers.first > index
+            assert not log.times().erasure_failed
 
 
 @in_virtual_time
