@@ -14,7 +14,9 @@ import structlog
 from gaia.raft.v1 import raft_pb2
 from google.protobuf.message import DecodeError
 
+from gaia_grpc.common.levels import SERVED_LEVEL
 from gaia_grpc.node.api import MemberStatus
+from gaia_grpc.node.members.membership import level_refusal
 
 EVERY_S = 1.0
 LIVING_S = 3.5
@@ -67,6 +69,8 @@ class Presence:
             known = self._heard.get(said.node_id)
             if known is None or known.said.peer_uuid != said.peer_uuid:
                 self._on_newcomer()
+                if refusal := level_refusal(said.node_id, said.feature_level):
+                    log.error("replica_too_old", detail=refusal)
             self._heard[said.node_id] = _Heard(said, self._loop.time(), wall_ms)
         return said
 
@@ -111,12 +115,18 @@ class Presence:
         return self.own.feature_level
 
     def common_feature_level(self) -> int:
-        """Returns the highest level that all replicas understand, the silent ones included."""
+        """Returns the highest level that all replicas understand, the silent ones included.
+
+        A silent one counts with at least `SERVED_LEVEL`, or its loss would keep old data closed.
+        """
         if not self.is_settled:
             return 0
-        return min(
-            [self.feature_level, *(each.said.feature_level for each in self._heard.values())]
+        living = self._living()
+        levels = (
+            max(each.said.feature_level, 0 if name in living else SERVED_LEVEL)
+            for name, each in self._heard.items()
         )
+        return min([self.feature_level, *levels])
 
     # --- status ---
 
