@@ -517,7 +517,6 @@ async def test_each_run_only_appends_its_steps_to_the_journal(monkeypatch):
             await sleep(name, 1)
 
     offsets, store = [], {"checkpoint": b""}
-    monkeypatch.setattr(_local.LocalClaim, "can_append", True)
     monkeypatch.setattr(_local.LocalClaim, "store_steps", store_steps)
     await attempt(body, store)
     assert len(offsets) >= 3

@@ -382,7 +382,7 @@ class Journal:
     async def _send(self) -> None:
         """After an error `_sending` stays, so that each later `save` raises it too."""
         earlier_bytes = self._sent_bytes
-        replaces, self._is_edited = self._is_edited or not self._claim.can_append, False
+        replaces, self._is_edited = self._is_edited, False
         if replaces:
             self._sent_entries = self._sent_bytes = 0
         version, offset = self._version, self._sent_bytes
