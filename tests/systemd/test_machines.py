@@ -327,13 +327,14 @@ def test_an_open_cluster_of_the_last_release_goes_on_once_it_says_so(school):
     first.wait_for("ls /var/lib/gaia-web/tokens.json")
     token = json.loads(first.run("cat /var/lib/gaia-web/tokens.json"))["operator"]
 
-    school.words["N"] = "32"
+    status = f"{gaia} call ClusterService/GetStatus --cluster {cluster}"
+    school.words["N"] = str(json.loads(first.run(status))["featureLevel"])
     _, replace, _ = blocks("Replace the peers")
     say_so = (
         "sed -i '1i insecure = true' /etc/gaia/peer.toml",
         "[ ! -e /etc/gaia/web.env ] || sed -i 's/^WEB_OPTIONS=/&--insecure /' /etc/gaia/web.env",
     )
-    first.try_("\n".join(replace))
+    school.type(first, [*replace[:-1], f"! {replace[-1]}"])  # without the options
     for unit in ("gaia", "gaia-web"):
         first.wait_for(f"systemctl is-failed {unit}; journalctl -u {unit} | grep -e --insecure")
     school.type(first, [*say_so, "systemctl restart gaia gaia-web", wait])
@@ -341,7 +342,6 @@ def test_an_open_cluster_of_the_last_release_goes_on_once_it_says_so(school):
         school.type(each, [*say_so, *replace, wait])
     for each in school.machines:
         school.type(each, [*blocks("Finish")[0], wait])
-    status = f"{gaia} call ClusterService/GetStatus --cluster {cluster}"
     first.wait_for(f"{status} | grep '\"featureLevel\": {FEATURE_LEVEL}'")
     ask = shlex.join(("python3", "-c", ROSTER, f"http://{first.host}:8080", token))
     school.machines[1].wait_for(f"{ask} | grep s-1")
