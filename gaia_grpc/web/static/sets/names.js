@@ -47,7 +47,8 @@ function Create({ socket, state, go }) {
   }, []);
   const may = /** @type {{ own_classes: boolean } | null} */ (allowed.value);
   if (!may) return html`<${NotYet} state=${state} />`;
-  if (!may.own_classes) return html`<${NotYet} state=${state} refusal=${{ reason: "OWN_CLASSES_OFF" }} />`;
+  if (!may.own_classes)
+    return html`<${NotYet} state=${state} refusal=${{ reason: "OWN_CLASSES_OFF" }} />`;
   const count = field.last.names?.length ?? 0;
   /** @param {FormEvent<{ title: HTMLInputElement }>} event */
   const save = async (event) => {
