@@ -32,12 +32,20 @@ def test_a_put_or_an_addition_that_would_join_people_is_refused_until_it_is_conf
     log.do(put_classroom=room("elm-2", "7", "18"), school_id="elm")  # she is known there now
 
 
-@pytest.mark.parametrize("second", [{"put_classroom": room("x")}, {"change_classroom": add("x")}])
+@pytest.mark.parametrize(
+    "second",
+    [
+        {"put_classroom": room("x")},
+        {"change_classroom": add("x")},
+        {"import_classrooms": {"classrooms": [room("x")]}},
+    ],
+)
 def test_a_classroom_without_a_school_brings_no_foreign_id_into_one(second):
     log = with_oak()
     log.do(put_classroom=room("x"))
     assert log.refuse(**second, school_id="elm").reason == "IDS_SHARED"
-    assert log.do(**second, school_id="oak").classroom.school_id == "oak"
+    log.do(**second, school_id="oak")
+    assert [each.school_id for each in rooms_of(log)] == ["oak", "oak"]
 
 
 def test_a_school_takes_over_the_classrooms_of_one_that_has_left_one_by_one():

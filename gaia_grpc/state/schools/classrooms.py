@@ -212,7 +212,7 @@ class ClassroomTable:
         if record is known:
             return self._result(record)
         if self._context.feature_level >= ONE_PERSON_LEVEL and not same_people:
-            self._check_apart({record.classroom_id: record}, with_adopted=True)
+            self._check_apart({record.classroom_id: record})
         settings = self._context.settings
         if known is None and len(self._ids) >= settings.integer("classroom.max_classrooms"):
             raise refusal.full(
@@ -259,7 +259,7 @@ class ClassroomTable:
             changes[record.classroom_id] = None if item.delete else record
         self._check_room(changes)
         if keeps_apart and not body.same_people:
-            self._check_apart(changes, with_adopted=False)
+            self._check_apart(changes)
         if keeps_apart and context.school_id and body.HasField("prefixed_ids"):
             self._schools.set_prefixed(context.school_id, body.prefixed_ids)
         deleted = {}
@@ -277,11 +277,12 @@ class ClassroomTable:
             self._touch(classroom_id)
         return deleted
 
-    def _check_apart(self, changes: Mapping[str, Classroom | None], *, with_adopted: bool) -> None:
+    def _check_apart(self, changes: Mapping[str, Classroom | None]) -> None:
         """Raises `Refused` if a school would get a person whom another school has.
 
-        `with_adopted` also counts the members of a classroom that had no school so far.
+        From level 33 it also gets the members of a classroom that had no school so far.
         """
+        with_adopted = self._context.feature_level >= ONE_PERSON_LEVEL
         joined = [
             f"{role} {person_id} ({other})"
             for role in self._indexes
