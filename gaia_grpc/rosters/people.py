@@ -48,9 +48,11 @@ class People:
         """By file and key: students and teachers with files of their own may share a key."""
         self._whole_files: set[str] = set()
         """Those that list everybody."""
+        self.has_file = False
         for file in form.people:
             table = None if files.is_unchanged(file) else self._open(file)
             if table is not None:
+                self.has_file = True
                 for row in table:
                     self._add(file, row)
                 # A row that is lost here shows in the enrollments that need it.
@@ -84,6 +86,10 @@ class People:
         # A disabled account gives no access. A student without one still sits in the class.
         person.roles.update([STUDENT] if enabled is False else [STUDENT, TEACHER])
         person.acts_as |= person.roles & {file, word(row["role"])}
+
+    def lists(self, file: str, key: str) -> bool:
+        """Returns whether a person has a row."""
+        return (file, key) in self._people
 
     def admit(self, file: str, key: str, role: str) -> bool:
         """Notes an enrollment, unless the person is deleted, or is a teacher and disabled.

@@ -32,6 +32,11 @@ def with_prefix(export: Export, prefix: str) -> Export:
             teacher_ids=set(map(longer, roster.teacher_ids)),
             student_ids=set(map(longer, roster.student_ids)),
             leaving=leaving(roster.leaving),
+            leaving_wholly=leaving(roster.leaving_wholly),
+            enrollments={
+                (role, prefix + each): digests
+                for (role, each), digests in roster.enrollments.items()
+            },
             ended={prefix + each for each in roster.ended},
         )
         for roster in export.rosters.values()
@@ -40,5 +45,7 @@ def with_prefix(export: Export, prefix: str) -> Export:
         export,
         rosters={roster.classroom_id: roster for roster in rosters},
         leaving=leaving(export.leaving),
+        unlisted=leaving(export.unlisted),
+        restated={prefix + each: digests for each, digests in export.restated.items()},
         unclear_ids={prefix + each for each in export.unclear_ids},
     )

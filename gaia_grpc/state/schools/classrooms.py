@@ -18,6 +18,7 @@ from gaia_grpc.common.ids import name_first
 from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import (
+    ENROLLMENTS_LEVEL,
     LEAVING_LEVEL,
     LMS_LEVEL,
     ONE_PERSON_LEVEL,
@@ -27,6 +28,7 @@ from gaia_grpc.state.base.commands import (
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.schools.addresses import Addresses
+from gaia_grpc.state.schools.enrollments import NO_ENROLLMENTS, Enrollments, enrollments_of, merged
 from gaia_grpc.state.schools.groups import Entries, Groups
 from gaia_grpc.state.schools.roster import (
     Classroom,
@@ -58,6 +60,7 @@ class ClassroomTable:
     def __init__(self, context: Context, schools: SchoolTable) -> None:
         self._context = context
         self._schools = schools
+        schools.followers.append(self._forget_enrollments)
         self._records: dict[str, Classroom] = {}
         self._ids: list[str] = []
         """Ids of all classrooms, sorted."""
@@ -256,6 +259,8 @@ class ClassroomTable:
             if context.sees(record.classroom_id) or item.expected_update_time.ByteSize():
                 check_expected(item, known)
             record = self._successor(known, record)
+            if context.feature_level >= ENROLLMENTS_LEVEL:
+                record = self._with_enrollments(known, record, enrollments_of(item))
             changes[record.classroom_id] = None if item.delete else record
         self._check_room(changes)
         if keeps_apart and not body.same_people:
@@ -358,10 +363,32 @@ class ClassroomTable:
     def _successor(self, known: Classroom | None, record: Classroom) -> Classroom:
         """Returns the record with its school and time, or `known` if nothing differs."""
         url = record.members_url or (known.members_url if known else "")
-        record = replace(record, school_id=self._school_of(known), members_url=url)
+        kept = known.enrollments if known else NO_ENROLLMENTS
+        kept = kept.among(record.teacher_ids, record.student_ids)
+        record = replace(
+            record, school_id=self._school_of(known), members_url=url, enrollments=kept
+        )
         if known is not None and replace(record, update_ms=known.update_ms) == known:
             return known
         return replace(record, update_ms=self._update_ms(known))
+
+    def _with_enrollments(
+        self, known: Classroom | None, record: Classroom, given: Enrollments
+    ) -> Classroom:
+        """Another import must notice a change of them. The first ones outdate nothing."""
+        if given == record.enrollments:
+            return record
+        is_first = known is None or known.enrollments == NO_ENROLLMENTS
+        update_ms = record.update_ms if is_first else self._update_ms(known)
+        return replace(record, enrollments=given, update_ms=update_ms)
+
+    def _forget_enrollments(self, school_id: str) -> None:
+        """Imports in the school's new cell outdate them, and the school may come back."""
+        for classroom_id in self._ids:
+            known = self._records[classroom_id]
+            if known.school_id == school_id:
+                none = known.enrollments.among((), ())
+                self._records[classroom_id] = replace(known, enrollments=none)
 
     def _update_ms(self, known: Classroom | None) -> int:
         """Returns the time of a change. It always grows, so that an import notices each change."""
@@ -398,9 +425,9 @@ class ClassroomTable:
             known = self._records[classroom_id]
             place = bisect_left(known.student_ids, student_id)
             students = known.student_ids[:place] + known.student_ids[place + 1 :]
-            self._replace(
-                known, replace(known, student_ids=students, update_ms=self._update_ms(known))
-            )
+            kept = known.enrollments.among(known.teacher_ids, students)
+            record = replace(known, student_ids=students, enrollments=kept)
+            self._replace(known, replace(record, update_ms=self._update_ms(known)))
         return len(ids)
 
     def _replace(self, known: Classroom | None, record: Classroom) -> None:
@@ -470,6 +497,9 @@ class ClassroomTable:
                 break
             record = self._records[classroom_id]
             answer.classrooms.append(self._message(self._narrowed(record)))
+            # The rule for a teacher's call fills in teacher_id.
+            if body.with_enrollments and not body.teacher_id:
+                record.enrollments.add_to(answer.classrooms[-1])
             room -= record.size
         return query_pb2.QueryResult(list_classrooms=answer)
 
@@ -489,6 +519,7 @@ class ClassroomTable:
             stored.update_ms,
             stored.school_id,
             stored.members_url,
+            enrollments_of(stored),
         )
         if stored.further_piece:
             if not self._pieces:
@@ -506,6 +537,7 @@ class ClassroomTable:
             self._pieces[0],
             teacher_ids=tuple(each for piece in self._pieces for each in piece.teacher_ids),
             student_ids=tuple(each for piece in self._pieces for each in piece.student_ids),
+            enrollments=merged([piece.enrollments for piece in self._pieces]),
         )
         self._pieces = []
         if self._ids and record.classroom_id <= self._ids[-1]:

@@ -12,6 +12,7 @@ from gaia.command.v1 import command_pb2, snapshot_pb2
 from gaia_grpc.common.roster_limits import MAX_STUDENTS, MAX_TEACHERS
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.timestamps import timestamp
+from gaia_grpc.state.schools.enrollments import NO_ENROLLMENTS, Enrollments
 
 PIECE_MEMBERS: Final = 500
 """Members in one record of a snapshot: about 50 us."""
@@ -28,6 +29,7 @@ class Classroom:
     update_ms: int
     school_id: str = ""
     members_url: str = ""
+    enrollments: Enrollments = NO_ENROLLMENTS
 
     @property
     def size(self) -> int:
@@ -99,6 +101,7 @@ def encode(records: Sequence[Classroom]) -> Iterator[bytes]:
             first = 0
             while first < len(members):
                 if not room:
+                    record.enrollments.add_to(stored)
                     yield stored.SerializeToString(deterministic=True)
                     stored = snapshot_pb2.ClassroomRecord(further_piece=True)
                     room = PIECE_MEMBERS
@@ -106,4 +109,5 @@ def encode(records: Sequence[Classroom]) -> Iterator[bytes]:
                 getattr(stored, field).extend(taken)
                 first += len(taken)
                 room -= len(taken)
+        record.enrollments.add_to(stored)
         yield stored.SerializeToString(deterministic=True)

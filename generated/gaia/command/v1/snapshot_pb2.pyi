@@ -2082,6 +2082,7 @@ class ClassroomRecord(_message.Message):
     FURTHER_PIECE_FIELD_NUMBER: _builtins.int
     SCHOOL_ID_FIELD_NUMBER: _builtins.int
     MEMBERS_URL_FIELD_NUMBER: _builtins.int
+    ENROLLMENTS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """Id."""
     name: _builtins.str
@@ -2102,6 +2103,10 @@ class ClassroomRecord(_message.Message):
     def student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students, likewise."""
 
+    @_builtins.property
+    def enrollments(self) -> _classroom_pb2.Enrollments:
+        """Those of the members of this piece."""
+
     def __init__(
         self,
         *,
@@ -2113,10 +2118,11 @@ class ClassroomRecord(_message.Message):
         further_piece: _builtins.bool = ...,
         school_id: _builtins.str = ...,
         members_url: _builtins.str = ...,
+        enrollments: _classroom_pb2.Enrollments | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["enrollments", b"enrollments"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "further_piece", b"further_piece", "members_url", b"members_url", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_ms", b"update_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["classroom_id", b"classroom_id", "enrollments", b"enrollments", "further_piece", b"further_piece", "members_url", b"members_url", "name", b"name", "school_id", b"school_id", "student_ids", b"student_ids", "teacher_ids", b"teacher_ids", "update_ms", b"update_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
