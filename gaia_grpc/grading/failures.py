@@ -48,6 +48,8 @@ BY_BODY = {
 NO_STORE = "does not take the field `store`"
 _NAMES_STORE = re.compile(
     r"""["'`.]store\\*["'`](?!\s*:\s*[Ff]alse)|arguments? supplied: (?:\w+, )*store\b"""
+    r"""|\[store]|\bstore: Extra inputs"""
+    r"""|(?i:unsupported|unknown|not support(?:ed)?)(?: \w+)?: [{['"\\]*store\b"""
 )
 """The field by its name. With its value, it is only a part of the request that an error quotes."""
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import threading
 from contextlib import aclosing
 from datetime import UTC, datetime
@@ -12,7 +13,7 @@ from gaia_grpc.cli.workers import choices
 from gaia_grpc.client import Usage
 from gaia_grpc.errors import ConfigError, StartupError
 from gaia_grpc.grading.corpus import Exercise
-from gaia_grpc.grading.failures import Trouble, retry_after_s, status_error
+from gaia_grpc.grading.failures import NO_STORE, Trouble, retry_after_s, status_error
 from gaia_grpc.grading.marks import Marked, Question
 from gaia_grpc.grading.model import Graded, Remedy, hold_trial
 from tests.support.ports import free_port
@@ -239,3 +240,20 @@ def test_a_refused_account_is_told_from_a_busy_provider(status, body, text):
     error = status_error(status, {}, body)
     assert error.trouble is (Trouble.REJECTED if text else Trouble.TRANSIENT)
     assert error.text.startswith(text or "")
+
+
+@pytest.mark.parametrize(
+    ("text", "names_store"),
+    [
+        ("store: Extra inputs are not permitted", True),
+        ("extraneous key [store] is not permitted", True),
+        ("Argument not supported: store", True),
+        ("Unsupported parameter: store", True),
+        ("does not support parameters: {'store': False}", True),
+        ("Unsupported parameter: temperature. We could not store the request.", False),
+        ("Unsupported parameter: seed, in {'seed': 1, 'store': False}", False),
+    ],
+)
+def test_only_a_refusal_of_the_field_store_drops_it(text, names_store):
+    error = status_error(400, {}, json.dumps({"error": {"message": text}}))
+    assert (error.text == NO_STORE) == names_store
