@@ -95,6 +95,14 @@ async def test_a_secure_peer_refuses_an_open_server_at_each_start(nats, tmp_path
     await serve(nats, tmp_path)
 
 
+@pytest.mark.usefixtures("network")
+async def test_a_server_with_only_a_system_account_is_open(nats, tmp_path):
+    """Its greeting says that it requires a credential."""
+    start(nats, TLS + "accounts { $SYS { users: [{user: admin, password: secret}] } }\n", tmp_path)
+    with pytest.raises(ConfigError, match="admits clients without a credential"):
+        await serve(nats, tmp_path, secure=True, bootstrap=True, engine_credentials="")
+
+
 async def test_a_server_on_loopback_may_be_open(nats, tmp_path):
     nats.start()
     await serve(nats, tmp_path, secure=True, bootstrap=True)

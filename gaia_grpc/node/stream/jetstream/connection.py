@@ -55,6 +55,14 @@ log = structlog.get_logger("gaia.node")
 Receiver = Callable[[Msg], Awaitable[None]]
 
 
+def _open_to_others(server: str, lacking: str) -> ConfigError:
+    return ConfigError(
+        f"{server} admits clients without {lacking}, so others could read and change all data of "
+        "this secure cell: configure it as in deploy/nats/nats-server.conf, or set GAIA_INSECURE=1 "
+        "where the network is yours alone"
+    )
+
+
 class _Client(Client):
     """Follows the limit on messages. That of an account comes only after the login, and nats-py
     keeps the first one.
@@ -86,11 +94,7 @@ class _Client(Client):
         # The first one is the greeting, which comes before the credential is sent.
         server, self._unchecked = self._unchecked, ""
         if server and (lacks := [each for key, each in _PROTECTIONS.items() if not info.get(key)]):
-            raise ConfigError(
-                f"{server} admits clients without {' or '.join(lacks)}, so others could read and "
-                "change all data of this secure cell: configure it as in deploy/nats/"
-                "nats-server.conf, or set GAIA_INSECURE=1 where the network is yours alone"
-            )
+            raise _open_to_others(server, " or ".join(lacks))
         if info.get("max_payload", 0) > 0:
             self._max_payload = info["max_payload"]
         await super()._process_info(info, initial_connection)
@@ -223,6 +227,8 @@ class Connection:
                     **login,
                 )
                 await client.flush(1)  # the account's limits come before the answer
+                if is_protected and not login:  # a system account alone makes it claim one
+                    raise _open_to_others(self._servers[0], "a credential")
                 self.number += 1
                 self._ready = client
                 for subject, receiver in list(self._receivers.items()):
