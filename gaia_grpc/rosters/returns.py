@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from gaia.classroom.v1.classroom_pb2 import Classroom
+from gaia.classroom.v1.classroom_pb2 import Classroom, Enrollments
 
 from gaia_grpc.common.roster_limits import OWN_PREFIX
 from gaia_grpc.files.exports import STUDENT, TEACHER
@@ -16,11 +16,11 @@ from gaia_grpc.rosters.enrollments import Member
 from gaia_grpc.rosters.reader import Export
 
 
-def had_people(export: Export, rooms: Mapping[str, Classroom]) -> bool:
-    """Returns whether the school's last import of these classes had a file of people."""
+def last_imports(export: Export, rooms: Mapping[str, Classroom]) -> list[Enrollments]:
+    """Returns what the school's last import of these classes has remembered."""
     # At the start of a year all classes are new, and only the old ones can tell.
     asked = [rooms[each] for each in export.rosters if each in rooms] or rooms.values()
-    return any(room.enrollments.with_people for room in asked)
+    return [room.enrollments for room in asked]
 
 
 def unproven(export: Export, rooms: Mapping[str, Classroom]) -> set[Member]:

@@ -26,6 +26,7 @@ class Terms:
         is_whole = files.is_promised(_FILE) and not files.is_delta(_FILE)
         self._lack = (failure or "academicSessions.csv lacks it") if is_whole else ""
         """Why a term is unknown, if the export should have them all."""
+        self.has_file = table is not None
         self.may_be_lost = table is None and not (_FILE in files.modes or files.is_delta(_FILE))
         """Whether the file is missing, and no manifest says that this is meant."""
         if table is None:

@@ -18,7 +18,7 @@ from tests.support.quick_run import few
 
 HEADS = {
     "manifest": "propertyName,value",
-    "classes": "sourcedId,title",
+    "classes": "sourcedId,title,status",
     "enrollments": "sourcedId,classSourcedId,userSourcedId,role,status,beginDate",
     "users": "sourcedId,status,enabledUser",
 }
@@ -68,6 +68,19 @@ async def test_without_ids_to_compare_a_row_takes_its_member_out(imports, known,
             await imports(client, classes=CLASSES, enrollments=known)
         await imports(client, manifest=DELTA, enrollments=f"{row},5b,ana,student,tobedeleted")
         assert await rooms(client) == BEFORE | {"5b": "kim | ben"}
+
+
+async def test_only_its_own_row_brings_a_deleted_class_back(imports):
+    manifest, row = f"{DELTA} file.classes,delta", "e1,5b,kim,teacher"
+    async with cluster() as client:
+        await imports(client, manifest=manifest, classes="5b,A,tobedeleted", enrollments="")
+        for _ in range(2):
+            plan = await imports(client, manifest=DELTA, enrollments=row)
+            assert "only enrollments name" in plan.notes[0]
+            assert (await rooms(client))["5b"] == "|"
+        await imports(client, manifest=manifest, classes="5b,A,active", enrollments="")
+        await imports(client, manifest=DELTA, enrollments=row)
+        assert (await rooms(client))["5b"] == "kim |"
 
 
 async def test_enrollments_alone_give_no_classroom_to_a_school(imports):

@@ -8,13 +8,16 @@ from typing import Final, NamedTuple
 from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import snapshot_pb2
 
+FLAGS: Final = ("with_people", "with_terms", "has_ended")
+
 
 class Enrollments(NamedTuple):
     """Member -> digests. Only members with a digest have an entry, and no entry is changed."""
 
     teachers: Mapping[str, bytes]
     students: Mapping[str, bytes]
-    with_people: bool
+    flags: tuple[str, ...]
+    """Those of `FLAGS` that are set."""
 
     def among(self, teacher_ids: Sequence[str], student_ids: Sequence[str]) -> Enrollments:
         """Returns those of some members."""
@@ -22,12 +25,12 @@ class Enrollments(NamedTuple):
             return self
         teachers = {at: self.teachers[at] for at in teacher_ids if at in self.teachers}
         students = {at: self.students[at] for at in student_ids if at in self.students}
-        return Enrollments(teachers, students, self.with_people)
+        return Enrollments(teachers, students, self.flags)
 
     def add_to(self, room: classroom_pb2.Classroom | snapshot_pb2.ClassroomRecord) -> None:
         """Sets the field `enrollments` for the members that a message has."""
-        if self.with_people:
-            room.enrollments.with_people = True
+        for name in self.flags:
+            setattr(room.enrollments, name, True)
         if self.teachers:
             room.enrollments.teachers.extend(
                 [self.teachers.get(at, b"") for at in room.teacher_ids]
@@ -38,7 +41,7 @@ class Enrollments(NamedTuple):
             )
 
 
-NO_ENROLLMENTS: Final = Enrollments({}, {}, False)
+NO_ENROLLMENTS: Final = Enrollments({}, {}, ())
 
 
 def enrollments_of(
@@ -50,7 +53,7 @@ def enrollments_of(
     return Enrollments(
         {at: each for at, each in zip(room.teacher_ids, given.teachers, strict=False) if each},
         {at: each for at, each in zip(room.student_ids, given.students, strict=False) if each},
-        given.with_people,
+        tuple(name for name in FLAGS if getattr(given, name)),
     )
 
 
@@ -59,5 +62,5 @@ def merged(pieces: Sequence[Enrollments]) -> Enrollments:
     return Enrollments(
         {at: each for piece in pieces for at, each in piece.teachers.items()},
         {at: each for piece in pieces for at, each in piece.students.items()},
-        pieces[0].with_people,
+        pieces[0].flags,
     )
