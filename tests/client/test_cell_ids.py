@@ -14,7 +14,7 @@ CHOSEN_BY_USERS = {
     "classroom_id", "request_id", "school_id", "source_id", "student_id", "teacher_id",
     "timeline_id", "event_id", "question_id", "sender_id", "member_id", "reporter_id",
     "paced_question_id", "reveal_question_id", "unreveal_question_id", "close_student_id",
-    "reopen_student_id", "message_id",
+    "reopen_student_id", "message_id", "account_id",
 }  # fmt: skip
 
 
