@@ -75,6 +75,7 @@ class MemoryStream:
 
     max_entry_size_bytes = MAX_ENTRY_BYTES
     block_size_bytes = 300_000
+    erasure_obstacle = ""
 
     def __init__(self, servers: StreamServers) -> None:
         self.servers = servers

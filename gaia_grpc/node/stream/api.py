@@ -60,6 +60,11 @@ class LogStream(Protocol):
         """Deleted data leaves the servers' files once so many deleted bytes follow it."""
         ...
 
+    @property
+    def erasure_obstacle(self) -> str:
+        """Why deleted data may stay in the servers' files even then; empty if it leaves."""
+        ...
+
     async def exists(self) -> bool:
         """Returns whether the cell has a stream. Needs no `open` before it, and raises like it."""
         ...

@@ -111,6 +111,9 @@ class Erasure:
         deletion_index, self._since_s = self._deletion_index, self._loop.time()
         try:
             await self._erase(deletion_index, self._closed_at_bytes)
+            # Checked afterwards, so that old servers erase what they can.
+            if obstacle := self._stream.erasure_obstacle:
+                raise UnavailableError(obstacle)
         except GaiaError as error:
             log.warning("erasure_given_up", message=error.message)
             self._failure, self.has_failed = error.message, True

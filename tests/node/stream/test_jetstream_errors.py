@@ -114,6 +114,14 @@ def test_each_change_to_an_old_server_gets_one_warning(servers):
     assert warnings == [(1, False), (0, False), (0, True), (1, False), (0, True), (0, True)]
 
 
+def test_only_a_server_of_2_15_or_newer_is_trusted_to_erase():
+    stream = JetStreamLog(SERVERS, "north", "", StreamConfig())
+    stream._connection._note_version("2.14.9")
+    assert "NATS 2.14" in stream.erasure_obstacle
+    stream._connection._note_version("2.15.0")
+    assert not stream.erasure_obstacle
+
+
 @in_virtual_time
 async def test_a_lasting_error_is_logged_again_after_a_while_and_hides_no_other(servers):
     for _ in range(2):

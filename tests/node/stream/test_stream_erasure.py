@@ -89,6 +89,21 @@ async def test_without_room_for_filler_the_caller_is_told_and_a_backup_has_its_s
 
 
 @in_virtual_time
+async def test_an_erasure_on_old_servers_counts_as_failed_and_is_repeated_on_new_ones():
+    async with running_cell("n1") as cell:
+        log, stream = cell.logs["n1"], cell.streams["n1"]
+        stream.erasure_obstacle = "too old"
+        await log.take_snapshot(timeout_s=PATIENCE_S)
+        index = await delete(log)
+        with pytest.raises(UnavailableError, match="still hold deleted data: too old"):
+            await log.take_snapshot(timeout_s=PATIENCE_S)
+        assert cell.servers.first > index + 2
+        stream.erasure_obstacle = ""
+        await log.take_snapshot(timeout_s=PATIENCE_S)
+        assert cell.servers.snapshot_writes.count(0) == 2
+
+
+@in_virtual_time
 async def test_failed_erasures_back_off_and_the_next_deletion_begins_with_the_usual_delay(
     monkeypatch,
 ):

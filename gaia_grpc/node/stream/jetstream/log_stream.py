@@ -25,7 +25,14 @@ from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.stream.api import RefusedError, StreamEnds, StreamEntry
 from gaia_grpc.node.stream.jetstream import streams
 from gaia_grpc.node.stream.jetstream.bucket import Bucket
-from gaia_grpc.node.stream.jetstream.connection import NO_ROOM, Connection, no_room, refusal
+from gaia_grpc.node.stream.jetstream.connection import (
+    NO_ROOM,
+    WANTED_VERSION,
+    Connection,
+    dotted,
+    no_room,
+    refusal,
+)
 from gaia_grpc.node.stream.jetstream.entries import IDENTITY, Entries, read_next
 from gaia_grpc.node.stream.jetstream.follower import Follower
 from gaia_grpc.node.stream.patience import insist
@@ -73,6 +80,15 @@ class JetStreamLog:
     def max_entry_size_bytes(self) -> int:
         limit = min(self._connection.max_payload_bytes, self._entries.max_message_bytes)
         return limit - _HEADER_BYTES
+
+    @property
+    def erasure_obstacle(self) -> str:
+        if (version := self._connection.version) >= WANTED_VERSION:
+            return ""
+        return (
+            f"NATS {dotted(version)} may keep it in its files: upgrade all servers to "
+            f"{dotted(WANTED_VERSION)} or newer"
+        )
 
     # --- life ---
 
