@@ -205,6 +205,14 @@ groups:
           summary: Unmarked answers, questions and results fill {{ $value | humanizePercentage }} of answer.max_mib in {{ $labels.job }}.
           description: At the bound, students can't hand in answers. Raise the setting, or have teachers mark or delete old sets.
 
+      - alert: GaiaTaskKeysNearlyRefused
+        expr: max by (job) (gaia_task_evicted_keys_ratio) >= 0.8
+        labels:
+          severity: critical
+        annotations:
+          summary: The idempotency keys of evicted tasks take {{ $value | humanizePercentage }} of their half of task.max_mib in {{ $labels.job }}.
+          description: Beyond 100 %, new tasks with a key are refused. Raise the setting, or shorten task.retention.
+
       - alert: GaiaBudgetLow
         expr: max by (job, account) (gaia_budget_spent / gaia_budget_cap) > 0.9
         labels:

@@ -4,7 +4,13 @@ import pytest
 from gaia.cluster.v1 import cluster_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.cli.upkeep.memory import EVICTIONS, judge_evictions, judge_memory, judge_retention
+from gaia_grpc.cli.upkeep.memory import (
+    EVICTIONS,
+    check_memory,
+    judge_evictions,
+    judge_memory,
+    judge_retention,
+)
 from gaia_grpc.common.memory_plan import MIB
 from gaia_grpc.state.tasks.evictions import KINDS
 
@@ -71,3 +77,17 @@ def test_it_warns_of_each_kind_of_eviction_for_a_day(kind):
     )
     assert (finding.well, finding.warning) == (True, True)
     assert f"{EVICTIONS[kind]} (7 so far, the last 10 min ago)" in finding.text
+
+
+@pytest.mark.parametrize(("ratio", "warnings"), [(0, []), (0.79, [False]), (0.8, [True])])
+def test_it_shows_the_keys_of_evicted_tasks_and_warns_from_eighty_percent_on(
+    monkeypatch, ratio, warnings
+):
+    answers = [
+        cluster_pb2.GetSettingsResponse(memory=[{"setting": "task.max_mib", "max_bytes": MIB}]),
+        task_pb2.GetQueueStatsResponse(evicted_keys_ratio=ratio),
+    ]
+    monkeypatch.setattr("gaia_grpc.cli.upkeep.memory.ask", lambda *_: answers.pop(0))
+    found = [each for each in check_memory([], [], 1) if "idempotency keys" in each.text]
+    assert [each.warning for each in found] == warnings
+    assert all(f"{100 * ratio:.0f} %" in each.text for each in found)

@@ -158,6 +158,16 @@ CASES = {
         10,
         ["GaiaAnswersNearlyRefused gaia-north"],
     ),
+    "the keys of evicted tasks near their bound in one of two clusters": (
+        peer(NORTH)
+        | peer(SOUTH)
+        | {
+            f"gaia_task_evicted_keys_ratio{{{NORTH}}}": "0.8+0x20",
+            f"gaia_task_evicted_keys_ratio{{{SOUTH}}}": "0.79+0x20",
+        },
+        10,
+        ["GaiaTaskKeysNearlyRefused gaia-north"],
+    ),
     "a provider refuses, and a budget is nearly or wholly spent": (
         peer(NORTH)
         | {

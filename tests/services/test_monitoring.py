@@ -232,6 +232,18 @@ async def test_the_page_counts_each_kind_of_eviction() -> None:
     assert [value(found, "gaia_task_evictions_total", kind=each) for each in kinds] == [2, 0]
 
 
+async def test_the_page_shows_the_keys_of_evicted_tasks() -> None:
+    async with serve_peer() as peer, paged(peer) as served:
+        changes = [{"name": "task.max_finished", "value": "1"}]
+        await peer.cluster.UpdateSettings(cluster_pb2.UpdateSettingsRequest(changes=changes))
+        for key in "ab":
+            request = task_pb2.EnqueueTaskRequest(task_type="a", idempotency_key=key)
+            added = await peer.tasks.EnqueueTask(request)
+            await peer.tasks.CancelTask(task_pb2.CancelTaskRequest(task_id=added.task.task_id))
+        found = await samples(served)
+    assert 0 < value(found, "gaia_task_evicted_keys_ratio") < 0.001
+
+
 async def test_the_rules_and_the_dashboard_ask_only_for_what_there_is() -> None:
     async with serve_peer() as peer, paged(peer) as served:
         await peer.register()

@@ -50,6 +50,7 @@ def check_memory(addresses: Sequence[str], living: Living, timeout_s: float) -> 
         return
     yield from judge_memory(found.memory, living)
     yield from judge_evictions(stats.evictions)
+    yield from _judge_keys(stats.evicted_keys_ratio)
     yield from judge_retention(found)
 
 
@@ -63,6 +64,18 @@ def judge_evictions(evictions: Sequence[task_pb2.TaskEvictions]) -> Iterator[Fin
                 f"the last {each.since_last.seconds // 60} min ago): keep less, or raise {settings}"
             )
             yield Finding("evictions", True, text, warning=True)
+
+
+def _judge_keys(ratio: float) -> Iterator[Finding]:
+    percent = int(100 * ratio)
+    text = f"the idempotency keys of evicted tasks take {percent} % of their half of task.max_mib"
+    if percent >= WARNING_PERCENT:
+        text += (
+            ". Beyond 100 %, new tasks with a key are refused: shorten task.retention, or raise "
+            "the bound with `gaia settings set task.max_mib=MIB`"
+        )
+    if ratio:
+        yield Finding("evictions", True, text, warning=percent >= WARNING_PERCENT)
 
 
 def judge_retention(found: cluster_pb2.GetSettingsResponse) -> Iterator[Finding]:

@@ -166,6 +166,8 @@ def _of_queue(stats: task_pb2.GetQueueStatsResponse) -> Iterator[Metric]:
     text = "Data that a full queue has removed early"
     evictions = CounterMetricFamily("gaia_task_evictions", text, labels=["kind"])
     yield _by_label(evictions, {each.kind: each.total for each in stats.evictions})
+    text = "How much of their half of task.max_mib the keys of evicted tasks take"
+    yield _gauge("gaia_task_evicted_keys_ratio", text, stats.evicted_keys_ratio)
     used = stats.usage_total
     tokens = CounterMetricFamily("gaia_task_tokens", "Tokens of all attempts", labels=["direction"])
     yield _by_label(tokens, {"input": used.input_tokens, "output": used.output_tokens})

@@ -54,8 +54,12 @@ class TaskExpiry:
             self.finished.forget_stale(self._counts.finished, self._is_finish)
 
     def evict(self, task: Task) -> None:
-        """Drops a task before its time. A child's key stays only as long as its flow needs it."""
-        has_key = not task.parent and not task.rare.is_expired
+        """Drops a task before its time.
+
+        A child's key stays only as long as its flow needs it. A schedule needs none, since it
+        records which due times it has handled.
+        """
+        has_key = not (task.parent or task.schedule or task.rare.is_expired)
         if task.key and has_key and self._context.feature_level >= EVICTED_KEYS_LEVEL:
             self.keys.add(task, task.key, self._retention_ms(task))
         self._drop(task)

@@ -33,6 +33,7 @@ export interface Gaia {
   /**
    * Returns the task that `enqueue` would return for this type and key. Otherwise returns the newest
    * one of another principal that the program may read, but never that of another school.
+   * A task that a full queue has evicted is not found, although `enqueue` still returns its id.
    */
   find<Result = unknown>(
     type: string,

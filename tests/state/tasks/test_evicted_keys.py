@@ -113,6 +113,67 @@ def test_keys_take_at_most_half_of_the_bound_and_never_stop_tasks_without_one(mo
     assert enqueue(log, "new")[2] is False
 
 
+def keys_ratio(log):
+    return log.ask(get_queue_stats={"by_type": True}).get_queue_stats.evicted_keys_ratio
+
+
+def test_the_stats_show_how_near_the_keys_are_to_their_bound(monkeypatch):
+    monkeypatch.setattr(evicted_keys, "BUCKET_BYTES", MIB)
+    log, session = small(ONE)
+    for number in range(9):
+        finish(log, session, f"key-{number}")
+        assert keys_ratio(log) == pytest.approx(number / 8, abs=0.001)
+    assert (keys_ratio(log) > 1, enqueue(log, "new")) == (True, "QUEUE_FULL")
+
+
+def test_a_schedule_runs_while_keys_are_refused_and_leaves_none(monkeypatch):
+    monkeypatch.setattr(evicted_keys, "BUCKET_BYTES", MIB)
+    log, session = small(ONE)
+    for number in range(9):
+        finish(log, session, f"key-{number}")
+    run(log, session, b"")
+    before = keys_ratio(log)
+    schedule = {"name": "often", "interval": {"seconds": 1}, "task": {"task_type": "grade"}}
+    log.do(put_schedule=schedule)
+    for _ in range(3):
+        log.advance(1_000)
+        [revision] = log.ask(due_schedules={}).due_schedules.revisions
+        times = {"due_ms": [log.now_ms], "checked_ms": log.now_ms, "next_ms": log.now_ms + 1_000}
+        log.do(run_schedule={"name": "often", "revision": revision, **times})
+        assert log.stats().pending == 1
+        log.complete(log.claim(session)[0])
+    assert (keys_ratio(log), enqueue(log, "new")) == (before, "QUEUE_FULL")
+
+
+def test_a_dependency_on_an_evicted_task_is_refused_with_its_key_and_a_remedy():
+    log, session = small(ONE)
+    for key in ("scan-7", "other"):
+        finish(log, session, key)
+    first = {"task_type": "grade", "idempotency_key": "scan-7"}
+    second = {"task_type": "mail", "idempotency_key": "mail-7", "depends_on": ["#0"]}
+    refusal = log.refuse(enqueue_tasks={"tasks": [first, second]})
+    assert (refusal.reason, refusal.field) == ("NOT_FOUND", "tasks[1].depends_on[0]")
+    for part in ("'#0'", "'scan-7'", "completed", "evicted", "new key"):
+        assert part in refusal.message
+    log.do(enqueue_tasks={"tasks": [first | {"idempotency_key": "scan-7b"}, second]})
+
+
+@pytest.mark.parametrize("how", ["fail", "cancel", "complete"])
+def test_an_evicted_task_without_a_result_says_how_to_run_it_again(how):
+    log, session = small(ONE)
+    for key in "abc":
+        enqueue(log, key)
+        end_a_task(log, session, how)
+    found = log.do(enqueue_tasks={"tasks": [{"task_type": "grade", "idempotency_key": "a"}]}).tasks
+    [task] = found.tasks
+    assert (found.existing[0], is_kept(log, task.task_id)) == (True, False)
+    if how == "complete":
+        assert not task.last_error
+    else:
+        assert "evicted" in task.last_error
+        assert "new idempotency_key" in task.last_error
+
+
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("buckets", [16, evicted_keys.BUCKETS])

@@ -218,10 +218,12 @@ class Task(Generic[A, R]):
         return find
 
     async def find(self, idempotency_key: str) -> TaskHandle[R] | None:
-        """Returns the task of this type that an enqueue with this key would return.
+        """Returns the task of this type that the app enqueued with this key, if it is still kept.
 
         Otherwise returns the newest one of another principal that the app may read, or None. That
         task is of the app's school; for an app without a school, it has none.
+
+        A task that a full queue has evicted is not found, although an enqueue still returns its id.
         """
         return await self._caller.call(self._find(idempotency_key))
 
