@@ -23,6 +23,7 @@ from gaia_grpc.cli.output import (
 )
 from gaia_grpc.cli.schools.same_people import advising_same_people
 from gaia_grpc.cli.secure.handing_over import PAGES
+from gaia_grpc.cli.secure.secret_output import protect_output
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, FailedPreconditionError
 from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
@@ -89,6 +90,7 @@ def add(
             for door in lacking:
                 await _widen(client, door, f"{name}:")
 
+    protect_output()
     run_async(run())
     print(f"{base}/lti/register/{secret}")
     print_note(f"paste this address into the LMS within {expires}; it works once")

@@ -54,6 +54,12 @@ def test_a_public_file_becomes_private(redirected, line):
     assert "gaia_" in text or "gaia-join" in text
 
 
+def test_the_address_that_registers_an_lms_becomes_private(redirected):
+    assert redirected("access add pages --role door --to {folder}")[0] == 0
+    code, mode, text = redirected("lms add moodle")
+    assert (code, mode, "/lti/register/" in text) == (0, 0o600, True)
+
+
 def test_the_output_of_init_becomes_private(redirected):
     """It has the recovery key, the join token and teachers' links."""
     assert redirected("init --root {folder}")[1] == 0o600
