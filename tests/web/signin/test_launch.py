@@ -591,19 +591,23 @@ async def test_the_command_gives_no_door_a_prefix_that_may_not_be_meant_for_it(s
 async def test_the_import_at_the_end_of_a_year_spares_the_courses(school, tmp_path):
     add_course(school.lms, "c13")
     await launch(school.web, school.lms, "c13", "t")
-    await school.doors.client.classrooms.put("old", teacher_ids=["kim"])
+    await school.doors.client.schools.put("ash")
 
     async def planned(classroom_id):
         (tmp_path / "classes.csv").write_text(f"sourcedId,title\n{classroom_id},A")
         enrolled = f"classSourcedId,userSourcedId,role\n{classroom_id},kim,teacher"
         (tmp_path / "enrollments.csv").write_text(enrolled)
         export = read_export(tmp_path, 0)
-        plan = await preview(school.doors.client, "", export, Policy(delete_missing=True))
+        plan = await preview(ash, "ash", export, Policy(delete_missing=True))
         deleted = {each.after.classroom_id for each in plan.changes if each.after.delete}
         return deleted & {"old", "lms:c13"}, "courses of an LMS stay" in str(plan.notes)
 
-    assert await planned("6a") == ({"old"}, True)
-    assert (await planned("lms:6a"))[0] == {"old", "lms:c13"}  # these files know such ids
+    credentials = school.doors.cluster.credentials
+    async with Client.connect(credentials=credentials, school="ash") as ash:
+        for each in ("old", "lms:c13"):
+            await ash.classrooms.put(each, teacher_ids=["kim"], same_people=True)
+        assert await planned("6a") == ({"old"}, True)
+        assert (await planned("lms:6a"))[0] == {"old", "lms:c13"}  # these files know such ids
 
 
 # --- activities
