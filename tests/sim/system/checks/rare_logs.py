@@ -249,7 +249,8 @@ def rosters():
     log.do(put_classroom={"classroom_id": "lms:1"})
     log.do(delete_lms={"lms_id": "lms"})
     log.do(put_school={"school_id": "oak"})
-    rooms = [{"classroom_id": "oak-6a", "student_ids": ["oak-d"]}]
+    known = {"students": [b"enrolled"], "with_people": True, "with_terms": True, "has_ended": True}
+    rooms = [{"classroom_id": "oak-6a", "student_ids": ["oak-d"], "enrollments": known}]
     log.do(import_classrooms={"classrooms": rooms, "prefixed_ids": True}, school_id="oak")
     log.do(close_school={"school_id": "oak", "to_cell_id": "north"})
     log.do(delete_student_data={"student_id": "a"})
