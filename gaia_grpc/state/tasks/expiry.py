@@ -3,23 +3,32 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from typing import Final
 
 from gaia_grpc.state.base.commands import EVICTED_KEYS_LEVEL, MEMORY_LEVEL, RULES_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import FrozenInOrder
+from gaia_grpc.state.sessions.score import GENERAL
 from gaia_grpc.state.tasks.counts import TaskCounts
 from gaia_grpc.state.tasks.evicted_keys import EvictedKeys
 from gaia_grpc.state.tasks.memory import (
     DROPS_PER_FINISH,
     TaskMemory,
 )
+from gaia_grpc.state.tasks.planned import Key, Planned
 from gaia_grpc.state.tasks.policies import TaskPolicies
 from gaia_grpc.state.tasks.record import (
+    COMPLETED,
     FAILED,
     FINISHED_STATES,
     Task,
 )
 from gaia_grpc.state.tasks.retention import FinishedTasks
+
+EVICTED_TEXT: Final = (
+    "a full queue has evicted this task, so it can't be read or requeued: to run it again, enqueue "
+    "it under a new idempotency_key"
+)
 
 
 class TaskExpiry:
@@ -117,3 +126,17 @@ class TaskExpiry:
             self.finished.add(finish, left_ms)
         else:
             self._purge(finish)
+
+    def stand_in(self, key: Key, plan: Planned) -> Task | None:
+        """Returns a stand-in for the evicted task of a key. It has no times and no attempts."""
+        found = self.keys.find(key, plan.digest)
+        if found is None:
+            return None
+        affinity = plan.affinity or GENERAL
+        task = Task(found.number, plan.task_type, b"", affinity, plan.priority, 0, 0)
+        task.key, task.owner, task.state, task.payload_evicted = key, found.owner, found.state, True
+        task.digest = plan.digest if found.has_same_content else b""
+        task.school_id = self._context.school_id
+        if found.state != COMPLETED:
+            task.last_error = EVICTED_TEXT
+        return task
