@@ -47,6 +47,11 @@ class Classrooms(Names):
             {"classroom_id": at, "delete": True} if self.may("drops") else it
             for at, it in rosters.items()
         ]
+        for room in rooms:
+            if not room.get("delete") and self.may("enrollments"):
+                digests = [self.draw.randbytes(8) for _ in room.get("student_ids", ())]
+                flag = self.one(("with_people", "with_terms", "has_ended"))
+                room["enrollments"] = {"students": digests, flag: True}
         flags = self.options(
             "import", same_people=lambda: True, prefixed_ids=lambda: self.draw.random() < 0.3
         )
