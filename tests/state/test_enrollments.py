@@ -24,9 +24,8 @@ def listed(log):
         ({"put_classroom": room("a", "al", "ben", teacher_ids=["kim"])}, [b"", BEN]),
         ({"delete_student_data": {"student_id": "ana"}}, [BEN]),
         (importing(PLAIN), []),
-        ({"close_school": {"school_id": "oak", "to_cell_id": "other"}}, []),
     ],
-    ids=["remove", "put", "delete", "import", "move"],
+    ids=["remove", "put", "delete", "import"],
 )
 def test_they_leave_with_their_member(change, students):
     log = Log()

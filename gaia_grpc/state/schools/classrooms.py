@@ -60,7 +60,6 @@ class ClassroomTable:
     def __init__(self, context: Context, schools: SchoolTable) -> None:
         self._context = context
         self._schools = schools
-        schools.followers.append(self._forget_enrollments)
         self._records: dict[str, Classroom] = {}
         self._ids: list[str] = []
         """Ids of all classrooms, sorted."""
@@ -381,14 +380,6 @@ class ClassroomTable:
         is_first = known is None or known.enrollments == NO_ENROLLMENTS
         update_ms = record.update_ms if is_first else self._update_ms(known)
         return replace(record, enrollments=given, update_ms=update_ms)
-
-    def _forget_enrollments(self, school_id: str) -> None:
-        """Imports in the school's new cell outdate them, and the school may come back."""
-        for classroom_id in self._ids:
-            known = self._records[classroom_id]
-            if known.school_id == school_id:
-                none = known.enrollments.among((), ())
-                self._records[classroom_id] = replace(known, enrollments=none)
 
     def _update_ms(self, known: Classroom | None) -> int:
         """Returns the time of a change. It always grows, so that an import notices each change."""

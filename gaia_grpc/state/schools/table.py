@@ -7,7 +7,7 @@ client with an old address, never writes for a school that has moved.
 from __future__ import annotations
 
 from bisect import bisect_right, insort
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
@@ -63,8 +63,6 @@ class SchoolTable:
         """Ids of all schools, sorted."""
         self._last_index = 0
         """Log index of the last change."""
-        self.followers: list[Callable[[str], None]] = []
-        """Each gets a school that moves to another cell."""
         self.commands: Mapping[str, CommandHandler] = {
             "put_school": self.put,
             "close_school": self.close,
@@ -121,8 +119,6 @@ class SchoolTable:
         """Ends the service for a school. A second call may correct where it moved."""
         if body.school_id not in self._records:
             raise refusal.not_found("school", body.school_id)
-        for follow in self.followers if body.to_cell_id else ():
-            follow(body.school_id)
         return self._change(body.school_id, is_open=False, moved_to=body.to_cell_id)
 
     def set_prefixed(self, school_id: str, prefixed: bool) -> None:
