@@ -13,7 +13,7 @@ MAX_GROUPS: Final = 32
 MAX_ENROLLMENTS: Final = 32
 """Enrollments of one member of a classroom."""
 ENROLLMENT_BYTES: Final = 8
-"""Of the digest of an enrollment's id."""
+"""The length of the digest of an enrollment's id."""
 MAX_URL_CHARACTERS: Final = 1_000
 """Of the address at which an LMS lists the members."""
 

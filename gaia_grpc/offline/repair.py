@@ -87,7 +87,7 @@ class Failure:
 
 @dataclass(frozen=True, slots=True)
 class Risk:
-    """What is lost if a peer has applied the entry after all."""
+    """The loss if a peer has applied the entry after all."""
 
     reason: str
     requests: Counter[tuple[str, str]]

@@ -1,4 +1,4 @@
-"""What a peer may ever have applied. `gaia repair` needs proof that an entry is not among it.
+"""Bounds the entries that a peer may have applied. `gaia repair` needs this as its proof.
 
 A peer that stops in order notes how far it has applied the log. The note outlives the next start,
 so that a peer that stops at one entry again and again keeps its proof, even if it is killed

@@ -1,4 +1,4 @@
-"""What an import remembers of a classroom for the next one. The cluster compares no digest."""
+"""Keeps an import's facts about a classroom for the next one. The cluster compares no digest."""
 
 from __future__ import annotations
 

@@ -38,7 +38,7 @@ change of task.retention. A row of the second has the time at which it expires."
 
 
 class EvictedKey(NamedTuple):
-    """What is known of the task that had a key."""
+    """The remaining facts about the task that had a key."""
 
     number: int
     owner: int
