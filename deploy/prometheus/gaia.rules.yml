@@ -170,6 +170,16 @@ groups:
           summary: A provider has refused the AI workers of {{ $labels.job }} for over a minute.
           description: "`gaia limits list` shows the reason. The tasks wait, and lose no retry."
 
+      # A task is not held while a worker tries it again. A rolling deployment may hold some briefly.
+      - alert: GaiaTasksHeld
+        expr: max by (job) (max_over_time(gaia_tasks_held[2m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The workers' code does not fit {{ $value }} tasks of {{ $labels.job }}.
+          description: "`gaia tasks stats` names one, and `gaia tasks explain` its remedy. They continue after a rollback or a patch."
+
       - alert: GaiaTaskTypePaused
         expr: max by (job, type) (gaia_task_type_paused) > 0
         for: 1h

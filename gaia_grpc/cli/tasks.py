@@ -44,6 +44,7 @@ from gaia_grpc.cli.task_output import show_output
 from gaia_grpc.cli.task_view import (
     STATES,
     parse_state,
+    print_holds,
     retries_text,
     show_task,
     state_text,
@@ -118,6 +119,7 @@ def list_tasks(
         ),
         "no tasks",
     )
+    print_holds(found.tasks)
     if found.tasks:
         next_page = f"--after {found.tasks[-1].task_id}"
         print_cut_off(found, len(found.tasks), f", {next_page} or --state, --type")
@@ -389,6 +391,10 @@ def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOptio
         by_type = map(attrgetter("task_type", *states), stats.types)
         print()
         print_table(("TYPE", *map(str.upper, states)), by_type, "")
+    for each in stats.types:
+        if each.held:
+            which = f"{each.held:,} of {printable(each.task_type)}"
+            print(f"held: {which}; see `gaia tasks explain {each.held_task_id}`")
     for pause in stats.pauses:
         task_policies.show_pause(pause)
 

@@ -50,9 +50,12 @@ async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) 
             raise
         state = state_word(last[0]) if last else "in an unknown state: no peer answered"
         waited_s = round(timeout or 0, 2)
+        advice = f"wait again, or ask `gaia tasks explain {task_id}` what it waits for"
+        if last and last[0].hold_reason:
+            was = "was" if last[0].state == task_pb2.TASK_STATE_CLAIMED else "is"
+            advice = f"it {was} held: {last[0].hold_reason}"
         raise TaskNotDoneError(
-            f"task {task_id} is not done after {waited_s:g} s (it is {state}): wait again, or ask "
-            f"`gaia tasks explain {task_id}` what it waits for",
+            f"task {task_id} is not done after {waited_s:g} s (it is {state}): {advice}",
             **_fields(last[0] if last else task_pb2.Task(task_id=task_id)),
         ) from error
     except NotFoundError as error:
@@ -68,7 +71,7 @@ async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) 
 async def _finished(get: Get, watch: Watch, last: list[task_pb2.Task]) -> task_pb2.Task:
     while True:
         task = await get()
-        last[:] = [task]
+        _note(last, task)
         if task.state in FINISHED:
             return task
         async with watch() as changes:
@@ -80,11 +83,19 @@ async def _finished(get: Get, watch: Watch, last: list[task_pb2.Task]) -> task_p
                 # A peer that is behind reports old states. It may not even know the task yet.
                 if any(one.state in FINISHED or one.state == GONE for one in seen):
                     break
-                last[:] = seen[-1:] or last
+                if seen:
+                    _note(last, seen[-1])
                 is_shown = bool(seen) or (is_shown and change.kind != task_pb2.WATCH_KIND_RESYNC)
                 if change.kind == task_pb2.WATCH_KIND_COMPLETE and not is_shown:
                     # No event tells of a task that a restore lost, or that went during a gap.
                     await get()
+
+
+def _note(last: list[task_pb2.Task], task: task_pb2.Task) -> None:
+    """Keeps the reason of a hold during a claim, which may end in the same hold."""
+    if last and task.state == task_pb2.TASK_STATE_CLAIMED:
+        task.hold_reason = last[0].hold_reason
+    last[:] = [task]
 
 
 def result_of(task: task_pb2.Task) -> bytes:

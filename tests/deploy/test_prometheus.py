@@ -116,6 +116,12 @@ CASES = {
         6,
         ["GaiaInternalErrors gaia-north"],
     ),
+    "tasks are held, and tried again at a scrape": (
+        mode("gaia_tasks_held", "1 1 1 0 1+0x9"),
+        6,
+        ["GaiaTasksHeld gaia-north"],
+    ),
+    "a deployment holds tasks briefly": (mode("gaia_tasks_held", "9 9 0+0x9"), 6, []),
     "a member stores nothing": (member(ALWAYS, FALLS), 3, ["GaiaPeerStoresNothing gaia-north"]),
     "a member is catching up": (member(ALWAYS, FALLS, "0 0 1+0x130"), 16, []),
     "it takes too long": (

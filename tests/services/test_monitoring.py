@@ -220,6 +220,12 @@ async def test_the_page_has_paused_types_and_schedules() -> None:
     assert [value(found, name, schedule="job") for name in names] == [1, 0, 0]
 
 
+def test_the_page_counts_held_tasks() -> None:
+    stats = task_pb2.GetQueueStatsResponse(types=[{"held": 2}, {"task_type": "b", "held": 3}])
+    [held] = (each for each in families._of_queue(stats) if each.name == "gaia_tasks_held")
+    assert held.samples[0].value == 5
+
+
 async def test_the_page_counts_each_kind_of_eviction() -> None:
     async with serve_peer() as peer, paged(peer) as served:
         changes = [{"name": "task.max_finished", "value": "1"}]

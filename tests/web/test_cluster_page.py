@@ -13,6 +13,7 @@ from gaia.task.v1 import task_pb2
 from playwright.async_api import expect
 
 from gaia_grpc.client import Client, Fail, Pause, Usage, Worker, current_job, task_filter
+from gaia_grpc.client._worker._hold import Hold
 from gaia_grpc.client.task_specs import new_task
 from tests.support.failed_flow import fail_flow
 from tests.support.served_peer import eventually
@@ -476,3 +477,25 @@ async def test_a_lost_peer_is_the_first_thing_to_read(site: Site) -> None:
         await expect(page.locator("h1")).to_have_text("All is running")
         await expect(page.locator("#peers ~ table")).to_contain_text("identical")
         assert operator.loads == 1
+
+
+async def test_a_held_task_is_a_concern_and_shows_its_reason(site: Site) -> None:
+    tasks, reason = site.client.tasks, "it skips the step '<b>charge</b>'"
+    task_id = (await tasks.enqueue("order")).task_id
+    worker = Worker(site.client, name="unfit")
+
+    @worker.task("order")
+    async def unfit(job):
+        await tasks.pause("order", "so that no claim hides the hold")
+        raise Hold(reason)
+
+    async with worker, visit(site.browser, site.link("/cluster")) as operator:
+        page = operator.page
+        await page.get_by_role("link", name="1 task of the type order is held").click()
+        await expect(page.locator("h1")).to_have_text(f"{task_id} Held")
+        await expect(page.locator("#hold")).to_contain_text(reason)
+        await check_access(page)
+        await page.get_by_role("link", name="order", exact=True).click()
+        await expect(page.locator("tbody tr")).to_contain_text(re.compile(f"Held.*{reason}"))
+    await tasks.cancel(task_id)
+    await tasks.resume("order")

@@ -154,6 +154,8 @@ def _of_queue(stats: task_pb2.GetQueueStatsResponse) -> Iterator[Metric]:
     names = sorted({each.task_type for each in stats.pauses})
     counts = dict.fromkeys(names[:MOST_TYPES], 1)
     yield _by_label(paused, {**counts, OTHER_TYPES: len(names) - len(counts)})
+    held = sum(each.held for each in stats.types)
+    yield _gauge("gaia_tasks_held", "Tasks that no worker's code fits", held)
     yield _gauge("gaia_claims_waiting", "Callers that wait for a task", stats.waiting_claims)
     for name, text, count in (
         ("gaia_tasks_enqueued", "Tasks ever added", stats.enqueued_total),

@@ -22,6 +22,7 @@
     mailboxes.py         finds the signals that are messages, and counts the unread ones
     rounds.py            a task continues as new: what it carries into its next round
     waiting_results.py   results that wait at their worker until the queue has room
+    holds.py             tasks that no worker's code fits
     encoding.py          tasks and results as bytes; views.py adds what queries ask for
     store.py             every move of a task between its states; counts.py counts them
     lookup.py            finds tasks by id, number or key

@@ -21,6 +21,7 @@ from gaia_grpc.state.sessions.record import HEALTHY, Session
 from gaia_grpc.state.sessions.score import NONE, affinity_score
 from gaia_grpc.state.sessions.table import SessionTable, explain
 from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes, is_requeueing
+from gaia_grpc.state.tasks.holds import hold_reason_of
 from gaia_grpc.state.tasks.lines import line_share
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
@@ -211,6 +212,8 @@ class TaskExplainer:
     def _describe(self, task: Task, now_ms: int, sessions: tuple[int, int], epoch: int) -> str:
         """Describes the task's state and needs; `sessions` is (would get it now, total)."""
         text = self._describe_state(task, now_ms, sessions, epoch)
+        if reason := hold_reason_of(task):
+            text = f"held ({reason}); {text}"
         pause = self._store.pauses.of(task)
         if pause is not None and task.state in OPEN_STATES:
             end = f" until {pause.end_time.ToJsonString()}" if pause.HasField("end_time") else ""
@@ -270,11 +273,13 @@ class TaskExplainer:
     def _describe_children(self, parent: Task) -> str:
         """Names the first open waits, and counts the other open children."""
         numbers = sorted(self._store.children.open_of(parent.number))
-        children = filter(None, map(self._store.numbered, numbers))
+        children = list(filter(None, map(self._store.numbered, numbers)))
         waits = [each for each in children if each.is_wait]
         parts = list(map(_describe_wait, waits[:MOST_NAMED]))
         if (count := len(numbers) - len(parts)) or not parts:
             parts.append(f"waits for {count} of its children to finish")
+        if (held := next(filter(hold_reason_of, children), None)) is not None:
+            parts.append(f"its child {held.task_id} is held ({hold_reason_of(held)})")
         return "; ".join(parts)
 
 
@@ -314,5 +319,7 @@ def _describe_scheduled(task: Task, now_ms: int) -> str:
         return f"scheduled; its flow {_describe_wait(task)}; no worker claims it"
     if has_waiting_result(task):
         return "scheduled; its worker keeps the result until the queue has room (task.max_mib)"
+    if task.rare.hold_reason:
+        return f"a worker tries it again in {left_s:.1f} s"
     why = f"retry {task.retry_count} of {task.max_retries}" if task.retry_count else "delayed"
     return f"scheduled; {why}; may be claimed in {left_s:.1f} s"

@@ -41,7 +41,7 @@ class TaskHistory:
             self._frozen.changing(task.number)
         context = self._context
         context.work.spent_us += EVENT_US
-        error = error and self._fitted(error)
+        error = error and self.fitted(error)
         if kind in CLAIM_EVENTS:
             event: Event = (kind, context.now_ms, task.session_id, task.claim_token, error)
         else:
@@ -71,13 +71,13 @@ class TaskHistory:
     def note_error(self, task: Task, error: str, traceback: bytes = b"") -> None:
         """Sets the last error, or the reason of a cancellation."""
         self._frozen.changing(task.number)
-        error = self._fitted(error)
+        error = self.fitted(error)
         self._counts.resize(task, text_bytes(error) - text_bytes(task.last_error))
         self._counts.resize(task, len(traceback) - len(task.rare.traceback))
         task.last_error = error
         if traceback != task.rare.traceback:
             task.set_rare(traceback=traceback)
 
-    def _fitted(self, error: str) -> str:
+    def fitted(self, error: str) -> str:
         is_long = len(error) > CUT_ERROR_CHARACTERS
         return error[:CUT_ERROR_CHARACTERS] if is_long and self._memory.is_overdrawn() else error

@@ -76,6 +76,8 @@ class TaskSections:
             if task.state != COMPLETED:
                 store.removable.hold(extra.depends_on)
         store.removable.enter(task)
+        if task.rare.hold_reason:
+            store.holds.update(task)
         timers = self._context.timers
         if task.state == PENDING:
             store.index.count(task, 1)

@@ -25,6 +25,7 @@ SET_BY_QUERIES = {
     "history",
     "traceback",
     "pause",
+    "hold_reason",
     "outcome_used",
     "total_cost_micros",
     "unread_messages",

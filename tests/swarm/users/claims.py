@@ -144,10 +144,12 @@ class Claims(Names):
     def pause(self):
         return {"duration": self.length("pause", H), "reason": self.text("reason", 256)}
 
+    def hold_reason(self):
+        return self.text("hold_reason", 1_024)
+
     def ReleaseTask(self):
-        return self.with_claim(
-            "ReleaseTask", lambda _: self.options("release", usage=self.usage, pause=self.pause)
-        )
+        options = {"usage": self.usage, "pause": self.pause, "hold_reason": self.hold_reason}
+        return self.with_claim("ReleaseTask", lambda _: self.options("release", **options))
 
     def after_CompleteTask(self, request, response):
         self.forget(request.task_id)

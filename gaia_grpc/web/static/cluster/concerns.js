@@ -1,6 +1,6 @@
 // "To look at": what needs an operator although the peers run.
 import { cluster as words, dateOf, exactTimeOf } from "../words.js";
-import { tasksAddress } from "./addresses.js";
+import { taskAddress, tasksAddress } from "./addresses.js";
 import { ageOf, wallOf } from "./data.js";
 import { isPaused, isSpent } from "./limits.js";
 import { needCare } from "./sessions.js";
@@ -25,6 +25,7 @@ export function concerns(queue, sessions, { limits, budgets }) {
       tasksAddress({ state: "pending", task_type: taskType }),
       words.pausedType(schoolId ? `${taskType} (${schoolId})` : taskType, reason, endTime && `${dateOf(wallOf(endTime))} ${exactTimeOf(wallOf(endTime))}`),
     ]),
+    ...(queue.types ?? []).filter((each) => each.held).map((each) => [taskAddress(each.heldTaskId), words.heldTasks(Number(each.held), each.taskType)]),
     waiting && [
       tasksAddress({ state: "pending", task_type: unserved.length === 1 ? unserved[0].taskType : "" }),
       words.unserved(waiting, Math.max(...unserved.map((each) => ageOf(each.nextAvailableTime)))),

@@ -13,7 +13,7 @@ import { ageOf, followList, holderIds, nameOf, stateOf, typeNames } from "./data
  * @typedef {(address: string, options?: { replace: boolean }) => void} Go
  * @typedef {{ taskId: string, taskType?: string, state?: string, idempotencyKey?: string,
  *   parentTaskId?: string, retryCount?: number, updateTime?: string, lastError?: string,
- *   outcomeUsed?: boolean }} Task
+ *   outcomeUsed?: boolean, holdReason?: string }} Task
  * @typedef {{ tasks: Task[], page?: { has_more: boolean, newest_first: boolean }, message?: string }} List
  */
 
@@ -122,8 +122,8 @@ export function TaskRows({ socket, tasks }) {
       (each) => html`<tr key=${each.taskId}>
       <th class="id"><a href=${taskAddress(each.taskId)}>${each.taskId}</a></th><td class="text whole"><span>${each.taskType}</span></td>
       ${hasKeys && html`<td class="text whole few"><span>${keyOf(each)}</span></td>`}
-      <td class=${stateOf(each) === "failed" ? "bad" : null}>${words.states[stateOf(each)]}</td><td class="n few">${each.state && (each.retryCount ?? 0)}</td>
-      <td class="n few">${each.state && words.age(ageOf(each.updateTime))}</td><td class="text few"><span class="error">${each.lastError}</span></td>
+      <td class=${stateOf(each) === "failed" || each.holdReason ? "bad" : null}>${each.holdReason ? words.held : words.states[stateOf(each)]}</td><td class="n few">${each.state && (each.retryCount ?? 0)}</td>
+      <td class="n few">${each.state && words.age(ageOf(each.updateTime))}</td><td class="text few"><span class="error">${each.holdReason ?? each.lastError}</span></td>
       <td class="n few">${mayRequeue(each) && !socket.welcome?.only_reads && html`<${Again} socket=${socket} taskId=${each.taskId} />`}</td>
     </tr>`,
     )}</tbody>

@@ -1262,6 +1262,8 @@ class TaskRecord(_message.Message):
     EARLIER_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     DROPPED_OUTPUT_BYTES_FIELD_NUMBER: _builtins.int
     FINISH_WORK_MS_FIELD_NUMBER: _builtins.int
+    HOLD_REASON_FIELD_NUMBER: _builtins.int
+    HOLD_DELAY_MS_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1376,6 +1378,10 @@ class TaskRecord(_message.Message):
     """The bytes of output before the stored ones."""
     finish_work_ms: _builtins.int
     """Work time at which a task with a key, which is no child, last finished. From feature level 33."""
+    hold_reason: _builtins.str
+    """Why its last attempt has held it. From feature level 33."""
+    hold_delay_ms: _builtins.int
+    """The last delay of that hold."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1455,10 +1461,12 @@ class TaskRecord(_message.Message):
         earlier_output_bytes: _builtins.int = ...,
         dropped_output_bytes: _builtins.int = ...,
         finish_work_ms: _builtins.int = ...,
+        hold_reason: _builtins.str = ...,
+        hold_delay_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "available_ms", b"available_ms", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "finish_work_ms", b"finish_work_ms", "has_key", b"has_key", "headers", b"headers", "history", b"history", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "read_scope", b"read_scope", "requeue_from", b"requeue_from", "result", b"result", "retry_count", b"retry_count", "round", b"round", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "available_ms", b"available_ms", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "finish_work_ms", b"finish_work_ms", "has_key", b"has_key", "headers", b"headers", "history", b"history", "hold_delay_ms", b"hold_delay_ms", "hold_reason", b"hold_reason", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "read_scope", b"read_scope", "requeue_from", b"requeue_from", "result", b"result", "retry_count", b"retry_count", "round", b"round", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -74,6 +74,9 @@ def evictions():
 def conversations():
     log = Log()
     session, chat = _worker(log, "w"), log.enqueue("chat")
+    for reason in ("one step", "another step"):
+        log.do(release_task=log.held(_take(log, session, "chat"), hold_reason=reason))
+        log.advance(2_000)
     log.fail(_take(log, session, "chat"))  # so that it waits in its second attempt
     log.advance(MINUTE // 10)
     for read_count, output in enumerate((b"one", b"one,two", b"one,2")):
