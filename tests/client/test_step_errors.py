@@ -16,7 +16,7 @@ from pydantic_core import PydanticCustomError
 
 from gaia_grpc.client import Fail, Retry
 from gaia_grpc.client._typed.values._step_errors import load_error, store_error
-from gaia_grpc.errors import FieldViolation, InvalidArgumentError, TaskFailedError
+from gaia_grpc.errors import FieldViolation, InvalidArgumentError, TaskFailedError, UndecodableError
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,13 +109,15 @@ def test_credentials_are_not_stored():
 @pytest.mark.parametrize(
     "name", ["this:Error", "lazy:Error", "builtins:dict", "builtins:SystemExit"]
 )
-def test_only_a_loaded_exception_is_selected_and_otherwise_its_base(name, monkeypatch, caplog):
+def test_only_a_loaded_exception_is_selected_and_never_its_base(name, monkeypatch):
     monkeypatch.setitem(sys.modules, "lazy", lazy := ModuleType("lazy"))
     lazy.__getattr__ = (asked := []).append
     stored = store_error(IndexError("gone"))
     stored["classes"][0] = name
-    assert repr(load_error(stored)) == "LookupError('gone')"
-    assert name in caplog.text
+    group = {**store_error(ExceptionGroup("all", [KeyError()])), "members": [stored]}
+    for each in stored, group:
+        with pytest.raises(UndecodableError, match=f"{name} of its error is not loaded; import"):
+            load_error(each)
     assert not asked
     assert "this" not in sys.modules
 

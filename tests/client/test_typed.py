@@ -218,11 +218,3 @@ def test_mypy_finds_each_mistake():
     done = subprocess.run(command, capture_output=True, text=True, cwd=Path(__file__).parents[2])
     wrong = {str(at) for at, line in enumerate(MISTAKES.split("\n"), 1) if "# wrong" in line}
     assert set(re.findall(r"<string>:(\d+): error", done.stdout)) == wrong, done
-
-
-def test_an_excluded_optional_field_is_lost_with_a_warning(caplog):
-    class Cached(pydantic.BaseModel):
-        cache: str | None = pydantic.Field(default=None, exclude=True)
-
-    assert TypedCodec(Cached).encode(Cached(cache="x")) == b"{}"
-    assert "Cached.cache" in caplog.text

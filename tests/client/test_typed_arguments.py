@@ -1,6 +1,10 @@
 """A map gets the results of its own arguments, or fails."""
 
+from datetime import datetime
+from zoneinfo import ZoneInfo
+
 import pytest
+from pydantic import SecretStr
 
 from gaia_grpc.app import App
 from gaia_grpc.client import Fail
@@ -79,6 +83,26 @@ async def test_a_flow_of_a_release_keeps_short_keys_and_compares_payloads(monkey
         await flow.run(["b", "a"])
     flow.evict_payloads(monkeypatch)
     assert await flow.run(["a", "b"]) == [[["a", "b"]]]
+
+
+@pytest.mark.parametrize(
+    ("hint", "argument", "cause"),
+    [(SecretStr, SecretStr("a"), "get_secret_value"), (list[str], 1, "does not fit")],
+)
+async def test_a_refused_argument_fails_the_flow_before_any_child_starts(hint, argument, cause):
+    flow = Words(hint)
+    with pytest.raises(Fail, match=f"the argument 0/0 of map: .*{cause}"):
+        await flow.run(argument)
+    assert not flow.store.get("children")
+
+
+async def test_a_child_that_was_sent_with_a_loss_is_still_found():
+    lesson = datetime(2027, 3, 25, 8, tzinfo=ZoneInfo("Europe/Oslo"))
+    flow = Words(dict[str, datetime])
+    result = await flow.run({"at": datetime.fromisoformat(lesson.isoformat())})
+    assert await flow.run({"at": lesson}) == result
+    with pytest.raises(Fail, match="time zone"):
+        await flow.run({"at": lesson}, {"at": lesson})
 
 
 def test_the_fingerprint_is_a_stored_format():

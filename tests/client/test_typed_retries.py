@@ -153,19 +153,35 @@ async def test_reading_what_a_copy_lacks_names_the_remedy(enum):
         await attempt(body)
 
 
-async def test_many_caught_errors_are_shortened_to_fit(caplog):
+async def test_caught_errors_that_do_not_fit_fail_the_task_rather_than_change():
     async def body():
-        codes = []
         for number in range(80):
-            try:
+            with suppress(OSError):
                 await step(str(number), throw, OSError(number, "x" * 8_000))
-            except OSError as error:
-                codes.append(str(error.errno))
-        await stamp.map("wait", [None])
-        return codes
 
-    assert await attempt(body) == list(map(str, range(80)))
-    assert "errors are shortened" in caplog.text
+    with pytest.raises(Fail, match="1 MiB") as raised:
+        await attempt(body)
+    assert raised.value.error_type == "StepsTooLarge"
+
+
+async def test_a_replay_takes_no_other_branch_after_an_error_class_was_renamed():
+    declined, store, branches = type("Declined", (ValueError,), {}), {}, []
+
+    async def body():
+        try:
+            await step("charge", throw, declined())
+        except declined:
+            branches.append("invoice")
+        except Exception:
+            branches.append("give up")
+        await step("mail", throw, OSError("down"))
+
+    with pytest.raises(OSError, match="down"):
+        await attempt(body, store)
+    declined.__qualname__, declined = "Gone", type("Refused", (ValueError,), {})
+    with pytest.raises(Fail, match=r"step 'charge': .*Declined .* not loaded") as raised:
+        await attempt(body, store)
+    assert (raised.value.error_type, branches) == ("StepChanged", ["invoice"])
 
 
 async def test_changes_to_the_arguments_of_a_step_are_not_replayed():

@@ -1,15 +1,17 @@
-"""A value arrives unchanged, or a warning or an error says that it does not."""
+"""A value arrives as its annotation describes it, or its sender refuses it."""
 
 import dataclasses
 import json
+import math
 import re
 import sys
-from collections import OrderedDict, deque
+from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Iterable, Sequence
-from datetime import date, datetime, time, timedelta
+from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from fractions import Fraction
+from http import HTTPStatus
 from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Annotated, Any, Generic, Literal, NamedTuple, TypeVar
@@ -77,6 +79,8 @@ class Review:
 
 DAY, REJECTED = date(2026, 1, 2), Rejected(reason="hidden")
 DETAILED = Detailed(reason="hidden", quote="hidden")
+OSLO, ROME = ZoneInfo("Europe/Oslo"), ZoneInfo("Europe/Rome")
+LESSON = datetime(2027, 3, 25, 8, tzinfo=OSLO)
 
 
 def model(hint, default=..., /, **values):
@@ -94,6 +98,11 @@ def step_codec(hint):
 def as_argument(hint, value):
     codec = _codec.TypedCodec(hint)
     return codec.decode(codec.encode(value))
+
+
+def as_result(hint, value):
+    codec = _codec.TypedCodec(hint)
+    return codec.decode(codec.encode(value, _codec.Use.RESULT))
 
 
 def as_step(hint, value):
@@ -145,24 +154,120 @@ def test_the_check_neither_consumes_a_generator_nor_minds_an_int_for_a_float(way
     assert send(way, float | None, 1) == (1, [])
 
 
-@pytest.mark.parametrize("way", [as_argument, as_step])
+def nested(depth):
+    value = 1
+    for _ in range(depth):
+        value = {"a": value}
+    return value
+
+
+EVERY_WAY = pytest.mark.parametrize("way", [as_argument, as_result, as_step])
+
+
+@EVERY_WAY
 @pytest.mark.parametrize(
     ("hint", "value", "named"),
     [
-        (*model(SecretStr, field="hidden"), "Model.field"),
-        (*model(str, Field("", serialization_alias="f"), field="hidden"), "Model.field"),
-        (*model(str, Field("", exclude=True), field="hidden"), "Model.field"),
-        (*model(Any, field=DAY), "Model.field, date arrives as str"),
-        (dict[str, SecretStr], {"hidden": SecretStr("hidden")}, "the value changes"),
-        (Sequence[int] | None, (1,), "tuple arrives as list"),
-        (Turn, {"content": "hidden", "role": ""}, "order of its keys"),
-        (datetime, datetime(2026, 1, 2, tzinfo=ZoneInfo("Europe/Oslo")), "time zone"),
+        (*model(SecretStr, field="hidden"), "Model.field changes; send its `get_secret_value"),
+        (*model(str, Field("", exclude=True), field="hidden"), "Model.field changes.*`exclude`"),
+        (*model(str | None, Field(None, exclude=True), field="hidden"), "Model.field.*`exclude`"),
+        (*model(str, Field("", serialization_alias="f"), field="hidden"), "field.*alias"),
+        (dict[str, SecretStr], {"hidden": SecretStr("hidden")}, "get_secret_value"),
+        (dict[str, Any], {"a": {SecretStr("hidden")}}, "get_secret_value"),
+        (list[Any], [model(SecretStr, Field(alias="f"), f="hidden")[1]], "get_secret_value"),
+        (dict[str, Any], {"hidden": math.inf}, "inf or nan.*None or a text"),
+        (dict[str, Any], nested(210), "nested too deeply.*200 levels"),
+        (dict[str, Any], nested(2_000), "nested too deeply.*200 levels"),
     ],
 )
-def test_a_loss_gets_one_warning_without_the_value(way, hint, value, named):
-    _, [warning] = send(way, hint, value)
+def test_a_wrong_value_is_refused_with_its_field_and_the_remedy(way, hint, value, named):
+    with pytest.raises(InvalidArgumentError, match=named) as raised:
+        way(hint, value)
+    assert "hidden" not in raised.value.message
+
+
+@EVERY_WAY
+def test_a_value_just_below_the_limit_of_nesting_arrives(way):
+    assert way(dict[str, Any], nested(199)) == nested(199)
+
+
+@pytest.mark.parametrize("way", [as_argument, as_result])
+def test_a_value_that_its_own_annotation_can_not_read_is_refused(way):
+    with pytest.raises(InvalidArgumentError, match=r"field: Field required.*aliases"):
+        way(*model(int, Field(serialization_alias="f"), field=1))
+
+
+@pytest.mark.parametrize(
+    ("hint", "value", "named", "remedy"),
+    [
+        (Approved, DETAILED, "Detailed.quote is lost", "in the annotation"),
+        (Turn, {"role": "", "content": "", "hidden": 1}, "is lost", "in the annotation"),
+        (list[datetime], [LESSON], "time zone", r"astimezone\(UTC\)"),
+    ],
+)
+def test_what_is_not_declared_stops_an_argument_but_no_finished_work(hint, value, named, remedy):
+    with pytest.raises(InvalidArgumentError, match=f"{named}.*{remedy}"):
+        as_argument(hint, value)
+    _, [warning] = send(as_result, hint, value)
     assert named in warning
     assert "hidden" not in warning
+
+
+@EVERY_WAY
+@pytest.mark.parametrize(
+    ("hint", "value", "expected"),
+    [
+        (Sequence[int] | None, (1,), [1]),
+        (Turn, {"content": "a", "role": "b"}, {"role": "b", "content": "a"}),
+        (str, type("SafeText", (str,), {})("a"), "a"),
+        (int, HTTPStatus.OK, 200),
+        (dict[str, int], Counter("aab"), {"a": 2, "b": 1}),
+        (dict[str, list[int]], defaultdict(list, a=[1]), {"a": [1]}),
+        (datetime, datetime(2027, 1, 2, tzinfo=ZoneInfo("UTC")), datetime(2027, 1, 2, tzinfo=UTC)),
+    ],
+)
+def test_a_harmless_change_gets_no_warning(way, hint, value, expected):
+    assert send(way, hint, value) == (expected, [])
+
+
+@EVERY_WAY
+def test_an_object_under_any_arrives_as_its_json_with_one_warning(way):
+    received, [warning] = send(way, *model(Any, field=DAY))
+    assert (received.field, "Model.field, date arrives as str" in warning) == ("2026-01-02", True)
+
+
+@dataclasses.dataclass(frozen=True, slots=True)
+class Plan:
+    lessons: tuple[datetime, ...]
+
+
+@pytest.mark.parametrize(
+    ("hint", "value"),
+    [
+        (datetime, LESSON),
+        (datetime, datetime(2027, 10, 31, 2, 30, fold=1, tzinfo=OSLO)),  # clocks repeat this hour
+        (datetime, datetime(2027, 3, 28, 2, 30, tzinfo=OSLO)),  # and skip this one
+        (Plan, Plan((LESSON, LESSON.replace(tzinfo=ROME)))),
+        (dict[datetime, set[datetime]], {LESSON: {LESSON.replace(tzinfo=ROME)}}),
+        (Any, Page[datetime](items=[LESSON])),
+    ],
+)
+def test_a_step_keeps_the_zone_of_each_time(hint, value):
+    received, warnings = send(as_step, hint, value)
+    assert (repr(received), warnings) == (repr(value), [])
+
+
+def test_a_time_with_only_an_offset_gets_no_zone_from_an_equal_one():
+    fixed = LESSON.astimezone(timezone(timedelta(hours=1)))
+    first, second = as_step(list[datetime], [fixed, LESSON])
+    assert (isinstance(first.tzinfo, ZoneInfo), second.tzinfo) == (False, OSLO)
+
+
+def test_a_zone_that_the_worker_lacks_is_named():
+    entry = step_codec(datetime).store(LESSON)
+    entry["zones"] = {LESSON.isoformat(): ["Europe/Nowhere"]}
+    with pytest.raises(InvalidArgumentError, match="Europe/Nowhere; install tzdata"):
+        step_codec(datetime).load(entry)
 
 
 def test_a_private_attribute_is_not_stored():
@@ -177,13 +282,13 @@ def test_a_private_attribute_is_not_stored():
     [
         (Approved | None, DETAILED, "Detailed.quote is lost"),
         (*model(pydantic.Base64Bytes, field=b"/w=="), "Model.field changes"),
-        (*model(str | None, None), "Model.field is unset"),
-        (*model(str, Field("", validation_alias="f"), f="a"), "Model.field changes"),
+        (*model(str, Field("", validation_alias="f"), f="a"), "field"),
         (*model(Annotated[int, pydantic.AfterValidator(lambda n: n + 1)], field=1), "Model.field"),
     ],
 )
 def test_a_step_keeps_what_an_argument_loses(hint, value, named):
-    assert named in send(as_argument, hint, value)[1][0]
+    with pytest.raises(InvalidArgumentError, match=named):
+        as_argument(hint, value)
     received, warnings = send(as_step, hint, value)
     assert (received, received.model_fields_set, warnings) == (value, value.model_fields_set, [])
 
@@ -192,13 +297,6 @@ def test_the_warning_for_an_unset_field_says_when_it_matters():
     _, [warning] = send(as_argument, *model(str | None, None))
     assert "only if the receiver uses exclude_unset" in warning
     assert "unchanged" not in warning
-
-
-def test_json_that_only_another_program_can_read_is_sent_with_a_warning():
-    kind, value = model(int, Field(serialization_alias="f"), field=1)
-    data, [warning] = send(lambda hint, each: _codec.TypedCodec(hint).encode(each), kind, value)
-    assert data == b'{"f":1}'
-    assert "field: Field required" in warning
 
 
 @pytest.mark.parametrize(
@@ -308,7 +406,7 @@ EXACT = [
 ]
 LOSSY = [
     (Approved, st.just(DETAILED)),
-    (Any, st.sampled_from([DAY, (1,), {2: 1, 1: 2}, REJECTED, Color.RED, 1])),
+    (Any, st.sampled_from([DAY, {2: 1, 1: 2}, REJECTED, Color.RED, 1])),
     (SecretStr, st.just(SecretStr("hidden"))),
 ]
 

@@ -124,7 +124,6 @@ def encode_signal(signal: Channel[T], value: T) -> bytes:
         raise InvalidArgumentError(
             f"the value for the {signal._noun} {signal.name} exceeds {limit}"
         )
-    signal._decode(data)
     return data
 
 

@@ -24,9 +24,10 @@ from gaia_grpc.client._typed.replay._rounds import IS_MISPLACED
 from gaia_grpc.client._typed.replay._run import WAIT_IS_MISPLACED, current_run, misuse
 from gaia_grpc.client._typed.stand_ins._dry_run import DryChildren
 from gaia_grpc.client._typed.stand_ins._local import run_locally
+from gaia_grpc.client._typed.values._codec import Use
 from gaia_grpc.client._typed.values._idempotency import enqueue_spec, ignore_dict_order
 from gaia_grpc.client._typed.values._stored_handles import StorableHandle, declared_tasks
-from gaia_grpc.client._typed.waits._children import MAX_BATCH_TASKS, Children
+from gaia_grpc.client._typed.waits._children import MAX_BATCH_TASKS, Children, refused_argument
 from gaia_grpc.client.calls._arguments import Seconds, check_argument
 from gaia_grpc.client.calls._cleanup import shielded
 from gaia_grpc.client.client import Client
@@ -260,7 +261,6 @@ class Task(Generic[A, R]):
             raise misuse(IS_MISPLACED)
         try:
             payload = self._argument.encode(argument)
-            self._argument.decode(payload)  # once the round has ended, nothing can correct it
             return cast(R, run.next_round(payload))
         except InvalidArgumentError as error:
             raise misuse(f"the argument of continue_as_new: {error.message}") from None
@@ -334,8 +334,12 @@ class Task(Generic[A, R]):
         for index, each in enumerate(arguments):
             if index == MAX_CHILDREN:
                 raise Fail(f"map {name!r}: a flow may have {MAX_CHILDREN:,} children")
-            key = f"{name}/{index}/{self._argument.fingerprint(each, salt)}"
-            spec = new_task(self.name, each, codec=self._argument, idempotency_key=key, **options)
+            try:  # only the argument of a new child must be without losses
+                payload = self._argument.encode(each, Use.STORED)
+                key = f"{name}/{index}/{self._argument.fingerprint(each, salt)}"
+            except InvalidArgumentError as error:
+                raise refused_argument(f"{name}/{index}", error) from None
+            spec = new_task(self.name, payload, idempotency_key=key, **options)
             specs.append(add_trace_context(spec))
             if len(specs) % MAX_BATCH_TASKS == 0:
                 await asyncio.sleep(0)  # the worker's other tasks continue

@@ -12,7 +12,7 @@ from gaia_grpc.client._typed.replay._fit import is_awaited
 from gaia_grpc.client._typed.replay._run import Run, current_run
 from gaia_grpc.client._typed.stand_ins._dry_run import DryClaim
 from gaia_grpc.client._typed.stand_ins._local import LocalChildren, LocalClaim
-from gaia_grpc.client._typed.values._codec import codec_of
+from gaia_grpc.client._typed.values._codec import Use, codec_of
 from gaia_grpc.client._typed.waits._children import Children
 from gaia_grpc.client.jobs import (
     AnyJob,
@@ -77,7 +77,7 @@ class TaskFunction:
 
     def _encode(self, result: object) -> bytes:
         try:
-            return self.result.encode(result)
+            return self.result.encode(result, Use.RESULT)
         except InvalidArgumentError as error:
             raise Fail(f"the result: {error.message}", error_type="TypeError") from None
 

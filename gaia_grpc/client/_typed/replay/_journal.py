@@ -32,9 +32,8 @@ from enum import StrEnum
 from itertools import dropwhile
 from typing import Any
 
-from gaia_grpc.client._typed.values._step_errors import shorten_error
 from gaia_grpc.client._typed.waits._limits import WARNING_PERCENT, warn_of_limit
-from gaia_grpc.client.attempts import LOG, discard_outcome
+from gaia_grpc.client.attempts import discard_outcome
 from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.common.task_parts import MAX_STEPS_BYTES, read_entries
 
@@ -387,25 +386,11 @@ class Journal:
             self._sent_entries = self._sent_bytes = 0
         version, offset = self._version, self._sent_bytes
         data = b"".join(each.encode() for each in self._entries[self._sent_entries :])
-        if offset + len(data) > MAX_STEPS_BYTES and self._shorten_errors():
-            replaces, offset, data = True, 0, b"".join(each.encode() for each in self._entries)
         self._sent_entries, self._sent_bytes = len(self._entries), offset + len(data)
         await self._claim.store_steps(data, None if replaces else offset)
         self._saved_version, self._sending = version, None
         if earlier_bytes < _WARNING_BYTES <= self._sent_bytes:
             warn_of_limit(self._claim.task.task_id, "the 1 MiB for its steps", SMALLER_STEPS)
-
-    def _shorten_errors(self) -> bool:
-        """Returns whether that has made room."""
-        count = 0
-        for content in (each.content for each in self._entries if each.kind == Kind.ERROR):
-            short = shorten_error(content["error"])
-            count += short != content["error"]
-            content["error"] = short
-        if count:
-            text = "the steps of task %s exceed 1 MiB, so %d stored errors are shortened"
-            LOG.warning(text, self._claim.task.task_id, count)
-        return count > 0
 
     def close(self) -> None:
         if self._sending is not None:

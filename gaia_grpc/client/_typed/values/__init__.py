@@ -5,6 +5,7 @@ _annotations.py     reads type annotations
 _changes.py         compares a value with what its receiver would get
 _idempotency.py     makes an idempotency key ignore the order of dicts
 _step_values.py     stores the value of a step
+_zones.py           stores the time zones in it
 _stored_handles.py  stores a handle as such a value
 _models.py          stores and restores the pydantic models in it
 _step_errors.py     stores the error of a step

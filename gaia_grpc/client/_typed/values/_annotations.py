@@ -45,6 +45,11 @@ def field_annotations(kind: type) -> dict[str, Any]:
         return inspect.get_annotations(kind)
 
 
+def field_names(kind: type[BaseModel]) -> dict[str, str]:
+    """Returns the name of the field for each key in a model's JSON."""
+    return {field.serialization_alias or name: name for name, field in kind.model_fields.items()}
+
+
 def classes_in(hint: Any) -> list[type]:
     """Returns `list` and `Essay` for `list[Essay]`."""
     origins = [get_origin(each) or each for each in _parts(hint)]

@@ -3,19 +3,32 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 from collections import deque
 from collections.abc import Collection, Iterator, Mapping, Set
+from datetime import datetime, time
 from enum import Enum
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from pydantic import BaseModel
+from pydantic import BaseModel, RootModel
 
-from gaia_grpc.client._typed.values._annotations import are_different_members, field_annotations
+from gaia_grpc.client._typed.values._annotations import (
+    are_different_members,
+    field_annotations,
+    field_names,
+)
 from gaia_grpc.client._typed.values._classes import without_parameters
 
 SCALARS = frozenset({str, int, float, bool, bytes, type(None)})
+_BUILT_IN = SCALARS | {dict, list, tuple, set, frozenset, deque}
 _MISSING = object()
+
+SEND_SECRET = "send its `get_secret_value()`, or a name by which the receiver finds the secret"
+SEND_FINITE = "JSON has no inf or nan, so use None or a text"
+KEEP_FIELD = "check its `exclude`, aliases, serializers and validators"
+DECLARE = "name its class and fields in the annotation, or convert it to the annotated type"
+SEND_ZONE = "send `astimezone(UTC)`, and the zone's name in another field"
 
 
 class _Field(NamedTuple):
@@ -40,6 +53,15 @@ def _dataclass_fields(kind: type) -> tuple[_Field, ...] | None:
 class Changes:
     def __init__(self, sent: Any, received: Any, hint: Any = Any) -> None:
         self.losses: set[str] = set()
+        """All differences, also harmless ones, such as a `Counter` that arrives as a dict."""
+        self.wrong: dict[str, str] = {}
+        """Those in which something that the annotation declares changes, each with its remedy."""
+        self.dropped: dict[str, str] = {}
+        """Likewise for what it does not declare: a subclass, a further key, a time zone."""
+        self.doubtful: set[str] = set()
+        """Those of private state, and of objects that arrive as their JSON, as under `Any`."""
+        self.zones: dict[int, str] = {}
+        """The name of each dropped zone, by the `id` of the received time."""
         self.wrong_member = ""
         """The loss in which a value arrives as another member of its union."""
         self.has_other_model = False
@@ -55,26 +77,37 @@ class Changes:
         self.has_set = False
         self.has_iterator = False
         self._hint = hint
+        self._is_private = False
         self._class_changes: set[tuple[_Field, type, type]] = set()
         self._compare(sent, received, _WHOLE_VALUE)
+
+    def _note(self, kind: dict[str, str], loss: str, remedy: str) -> None:
+        if self._is_private:
+            self._doubt(loss)
+        else:
+            self.losses.add(loss)
+            kind[loss] = remedy
+
+    def _doubt(self, loss: str) -> None:
+        self.losses.add(loss)
+        self.doubtful.add(loss)
 
     def _compare(self, sent: Any, received: Any, field: _Field) -> None:
         if type(sent) is type(received):
             if type(sent) in SCALARS and sent == received:
                 return
         elif received is _MISSING:
-            self.losses.add(f"{field} is lost")
+            self._note(self.dropped, f"{field} is lost", DECLARE)
             return
         elif isinstance(sent, Iterator) or isinstance(received, Iterator):
             self.has_iterator = True
             return  # it can be read only once
         elif not self._compare_classes(sent, received, field):
+            self._compare_with_json(sent, received, field)
             return
 
         if (fields := _dataclass_fields(sent.__class__)) is not None:
-            for each in fields:
-                old = getattr(sent, each.name, _MISSING)
-                self._compare(old, getattr(received, each.name, _MISSING), each)
+            self._compare_dataclasses(sent, received, fields)
         elif isinstance(sent, BaseModel):
             self._compare_models(sent, received)
         elif isinstance(sent, list | tuple | deque):
@@ -85,23 +118,54 @@ class Changes:
             self.has_set = True
             self._compare_items(sent, _in_order_of(sent, received), field)
         elif not _is_equal(sent, received):
-            self.losses.add(f"{field} changes")
-        elif hasattr(getattr(sent, "tzinfo", None), "key") and sent.tzinfo != received.tzinfo:
-            self.losses.add(f"{field} keeps only the offset of its time zone")
+            self._note(self.wrong, f"{field} changes", _remedy(sent))
+        elif _has_zone(sent) and sent.tzinfo != received.tzinfo:
+            self._note(self.dropped, f"{field} keeps only the offset of its time zone", SEND_ZONE)
+            if name := getattr(sent.tzinfo, "key", None):
+                self.zones[id(received)] = name
 
     def _compare_classes(self, sent: Any, received: Any, field: _Field) -> bool:
         """Returns whether the contents can be compared."""
         old, new = without_parameters(type(sent)), without_parameters(type(received))
         if old is new or (old, new) == (int, float):
             return True
+        is_base = issubclass(old, new) or (isinstance(sent, list | tuple) and new in (list, tuple))
         if (field, old, new) not in self._class_changes:
             self._class_changes.add((field, old, new))
             self.losses.add(loss := f"in {field}, {old.__name__} arrives as {new.__name__}")
             self.has_other_model |= isinstance(sent, BaseModel)
             hint = field_annotations(field.owner).get(field.name) if field.owner else self._hint
-            if received is not None and are_different_members(hint, old, new):
+            if received is None:
+                self._note(self.wrong, loss, _remedy(sent))
+            elif are_different_members(hint, old, new):
                 self.wrong_member = loss
-        return issubclass(old, new) or {old, new} == {list, tuple}
+            elif not is_base:
+                self._doubt(loss)
+            elif new not in _BUILT_IN:
+                self._note(self.dropped, loss, DECLARE)
+        return is_base
+
+    def _compare_with_json(self, sent: Any, received: Any, field: _Field) -> None:
+        """An object may arrive as its JSON, but that must not hide a wrong value."""
+        if _is_secret(sent):
+            if not _is_equal(sent.get_secret_value(), received):
+                self._note(self.wrong, f"{field} changes", SEND_SECRET)
+        elif isinstance(sent, RootModel):
+            self._compare(sent.root, received, _Field(type(sent), "root"))
+        elif type(received) is list and isinstance(sent, Set | deque):
+            self._compare_items(sent, received, field)
+        elif type(received) is dict:
+            for key, each in _fields_by_key(sent).items():
+                if key in received:
+                    self._compare(getattr(sent, each.name, None), received[key], each)
+
+    def _compare_dataclasses(self, sent: Any, received: Any, fields: Collection[_Field]) -> None:
+        was_private = self._is_private
+        for each in fields:
+            self._is_private = was_private or each.name.startswith("_")
+            old = getattr(sent, each.name, _MISSING)
+            self._compare(old, getattr(received, each.name, _MISSING), each)
+        self._is_private = was_private
 
     def _field_names(self, model: BaseModel) -> Collection[str]:
         return model.__pydantic_fields__
@@ -116,7 +180,7 @@ class Changes:
             self._compare_dicts(extra, received.model_extra or {}, _Field(kind, "model_extra"))
         for name, value in (sent.__pydantic_private__ or {}).items():
             if not _is_equal(value, getattr(received, name, _MISSING)):
-                self.losses.add(f"{_Field(kind, name)} is lost")
+                self._doubt(f"{_Field(kind, name)} is lost")
         for name in received.model_fields_set - sent.model_fields_set:
             self.has_unset_fields = True
             if old.get(name, _MISSING) is None:
@@ -129,7 +193,7 @@ class Changes:
         if SCALARS.issuperset(kinds) and sent == received and kinds == list(map(type, received)):
             return  # much faster for an embedding
         if len(sent) != len(received):
-            self.losses.add(f"{field} changes its length")
+            self._note(self.wrong, f"{field} changes its length", KEEP_FIELD)
         for pair in zip(sent, received, strict=False):
             self._compare(*pair, field)
 
@@ -138,7 +202,7 @@ class Changes:
     ) -> None:
         self.has_ordered_dict |= len(sent) > 1
         if len(sent) < len(received):
-            self.losses.add(f"{field} gets more keys")
+            self._doubt(f"{field} gets more keys")
         keys = list(received)
         if list(sent) != keys:
             if sent.keys() == received.keys():  # a TypedDict gets the order of its class
@@ -169,7 +233,34 @@ def _in_order_of(sent: Collection[Any], received: Collection[Any]) -> list[Any]:
     return [equal[key] if key in equal else next(changed, _MISSING) for key in sent]
 
 
+def _fields_by_key(value: Any) -> dict[str, _Field]:
+    """Returns the fields of a model or dataclass by their keys in its JSON."""
+    if isinstance(value, BaseModel):
+        keys = {**{each: each for each in value.model_extra or ()}, **field_names(type(value))}
+        return {key: _Field(type(value), name) for key, name in keys.items()}
+    return {each.name: each for each in _dataclass_fields(value.__class__) or ()}
+
+
+def _is_secret(value: Any) -> bool:
+    return hasattr(type(value), "get_secret_value")
+
+
+def _remedy(sent: Any) -> str:
+    if isinstance(sent, float) and not math.isfinite(sent):
+        return SEND_FINITE
+    return SEND_SECRET if _is_secret(sent) else KEEP_FIELD
+
+
+def _has_zone(value: Any) -> bool:
+    """Returns whether it is a time whose offset depends on the date."""
+    if not isinstance(value, datetime | time) or value.tzinfo is None:
+        return False
+    return value.tzinfo.utcoffset(None) is None
+
+
 def _is_equal(sent: Any, received: Any) -> bool:
+    if all(isinstance(each, datetime) and each.tzinfo for each in (sent, received)):
+        return not sent - received  # `==` is false in the hour that clocks repeat
     kind = type(sent)
     has_comparison = any("__eq__" in vars(each) or each is Enum for each in kind.__mro__[:-1])
     if kind is type(received) and not has_comparison:

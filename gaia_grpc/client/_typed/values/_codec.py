@@ -9,6 +9,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import fields as dataclass_fields
 from dataclasses import is_dataclass
+from enum import Enum, auto
 from functools import lru_cache, partial, reduce
 from operator import or_
 from types import UnionType
@@ -20,7 +21,7 @@ from google.protobuf.message import Message
 from pydantic_core import to_json
 
 from gaia_grpc.client._typed.values._annotations import annotation_of
-from gaia_grpc.client._typed.values._changes import Changes, ExplicitChanges
+from gaia_grpc.client._typed.values._changes import KEEP_FIELD, Changes, ExplicitChanges
 from gaia_grpc.client.attempts import LOG
 from gaia_grpc.client.codecs import JSON
 from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskOutcomeError, UndecodableError
@@ -30,7 +31,8 @@ MAX_NAMED_FIELDS = 5
 MAX_REPORTED_LOSSES = 100
 """For one annotation or function."""
 NOT_FINITE = "the value has a float that is inf or nan, which JSON lacks; use None or a text for it"
-_LOSS_WARNING = "%s does not arrive unchanged: %s"
+TOO_DEEP = "the value is nested too deeply to be read; flatten it to fewer than 200 levels"
+_LOSS = "%s does not arrive unchanged: %s"
 _UNSET_WARNING = (
     "in %s, %s. This matters only if the receiver uses exclude_unset or model_fields_set. "
     "Pass None explicitly to avoid this warning"
@@ -43,6 +45,17 @@ _ORDERED = _compact_encoder()
 _SORTING = _compact_encoder(sort_keys=True)
 
 
+class Use(Enum):
+    """Decides which losses are refused."""
+
+    ARGUMENT = auto()
+    """Nothing has happened yet, so even what the annotation does not declare must arrive."""
+    RESULT = auto()
+    """A refusal fails work that is done and paid for, so only a wrong value justifies it."""
+    STORED = auto()
+    """An earlier run may have sent the value, perhaps under a release that accepted its losses."""
+
+
 class TypedCodec:
     def __init__(self, hint: Any) -> None:
         self.hint = hint
@@ -51,19 +64,19 @@ class TypedCodec:
         wrapped: Any = tuple.__class_getitem__(_with_protobuf(hint))
         self._adapter = pydantic.TypeAdapter[tuple[Any]](wrapped, config=_CONFIG)
 
-    def encode(self, value: Any, /) -> bytes:
-        """Reports what would change. Keys are sorted, unless the value has a dict."""
+    def encode(self, value: Any, /, use: Use = Use.ARGUMENT) -> bytes:
+        """Refuses what would change. Keys are sorted, unless the value has a dict."""
         plain = self.dump(value)
         try:  # `to_json` is faster than `json`, but keys compare the bytes that `json` writes
             changes = Changes(value, self.decode(to_json(plain)), self.hint)
-        except Exception as error:  # only a warning, since the receiver may read plain JSON
+        except Exception as error:  # a validator may raise anything
             data = ordered_json(plain)
-            cause = error.message if isinstance(error, UndecodableError) else type(error).__name__
-            without_indexes = re.sub(r"\b\d+(?=[.:])", "*", cause)
-            _warn_once(self.name, {without_indexes})
-            return data
+            if use is Use.STORED:
+                return data
+            raise unreadable(error) from None
         data = ordered_json(plain) if changes.has_ordered_dict else _encode(_SORTING, plain)
-        report(changes, self.name)
+        if use is not Use.STORED:
+            report(changes, self.name, use)
         return data
 
     def dump(self, value: Any, *, exclude_defaults: bool = False, checks_types: bool = True) -> Any:
@@ -81,6 +94,8 @@ class TypedCodec:
                     f"{text}, since it has the error of a child, which map returns in place of "
                     f"a result. Raise or replace that error: {failure.message}"
                 ) from None
+            if "depth exceeded" in str(error):
+                raise InvalidArgumentError(TOO_DEEP) from None
             raise InvalidArgumentError(f"{text}; check {fields}" if fields else text) from None
 
     def decode(self, data: bytes, /) -> Any:
@@ -97,12 +112,14 @@ class TypedCodec:
             raise self._undecodable(error) from None
 
     def _undecodable(self, error: pydantic.ValidationError) -> UndecodableError:
+        if (first := error.errors()[0])["type"] == "json_invalid" and "recursion" in first["msg"]:
+            return UndecodableError(TOO_DEEP)
         return undecodable(self.name, [{**each, "loc": each["loc"][1:]} for each in error.errors()])
 
     def differences(self, value: Any, data: bytes, *, checks_dict_order: bool) -> list[str]:
         """Is empty if `data` is this value, as a program with other defaults has encoded it."""
         try:
-            earlier, now = self.decode(data), self.decode(self.encode(value))
+            earlier, now = self.decode(data), self.decode(self.encode(value, Use.STORED))
         except UndecodableError as error:
             return [error.message]
         if now != earlier:
@@ -148,26 +165,40 @@ def ordered_json(plain: Any, default: Callable[[Any], Any] | None = None) -> byt
 def _encode(encoder: json.JSONEncoder, plain: Any) -> bytes:
     try:
         return encoder.encode(plain).encode()
-    except (TypeError, ValueError, RecursionError) as error:
+    except RecursionError:
+        raise InvalidArgumentError(TOO_DEEP) from None
+    except (TypeError, ValueError) as error:
         if str(error).startswith("Out of range float"):
             raise InvalidArgumentError(NOT_FINITE) from error
         raise InvalidArgumentError(f"the value can't be encoded as JSON: {error}") from error
 
 
-def report(changes: Changes, subject: str) -> None:
-    """Refuses another member of a union, and warns about other losses."""
+def unreadable(error: Exception) -> UndecodableError:
+    """Returns the refusal of a value that its sender can't read back."""
+    cause = error.message if isinstance(error, UndecodableError) else type(error).__name__
+    if cause == TOO_DEEP or isinstance(error, RecursionError):
+        return UndecodableError(TOO_DEEP)
+    return UndecodableError(f"the value can't be read back: {cause}; {KEEP_FIELD}")
+
+
+def report(changes: Changes, subject: str, use: Use) -> None:
+    """Refuses the losses that `use` forbids, and warns about those that may matter."""
     if changes.wrong_member:
         raise InvalidArgumentError(
             f"{changes.wrong_member}, since the JSON fits both members of the union; make each "
             'member a class with a field that tells them apart, such as `kind: Literal["a"] = "a"`'
         )
-    if changes.losses:
-        _warn_once(subject, changes.losses)
+    if refused := changes.wrong | (changes.dropped if use is Use.ARGUMENT else {}):
+        named = sorted(refused)[:MAX_NAMED_FIELDS]
+        remedies = dict.fromkeys(refused[each] for each in named)
+        raise InvalidArgumentError(_LOSS % (subject, "; ".join([*named, *remedies])))
+    if tolerated := changes.doubtful.union(changes.dropped):
+        _warn_once(subject, tolerated)
     if changes.set_to_none:
         _warn_once(subject, changes.set_to_none, _UNSET_WARNING)
 
 
-def _warn_once(subject: str, losses: set[str], text: str = _LOSS_WARNING) -> None:
+def _warn_once(subject: str, losses: set[str], text: str = _LOSS) -> None:
     known = _reported_losses(subject)
     if (new := losses - known) and len(known) < MAX_REPORTED_LOSSES:
         known.update(new)

@@ -23,7 +23,7 @@ from typing import Any, TypeAlias
 from pydantic import BaseModel, RootModel
 from pydantic_core import from_json, to_json, to_jsonable_python
 
-from gaia_grpc.client._typed.values._annotations import imports_on_validation
+from gaia_grpc.client._typed.values._annotations import field_names, imports_on_validation
 from gaia_grpc.client._typed.values._changes import SCALARS, Changes
 from gaia_grpc.client._typed.values._classes import (
     class_name,
@@ -134,18 +134,13 @@ class Models:
             kinds = [
                 each for each in kinds if _types_checksum(each) == layout.get("types")
             ] or kinds
-            return min(kinds, key=lambda kind: len(_field_names(kind).keys() ^ plain.keys()))
+            return min(kinds, key=lambda kind: len(field_names(kind).keys() ^ plain.keys()))
         return kinds[0]
 
 
 def _types_checksum(kind: type[BaseModel]) -> int:
     types = {name: field.annotation for name, field in kind.model_fields.items()}
     return zlib.crc32(repr(types).encode())
-
-
-def _field_names(kind: type[BaseModel]) -> dict[str, str]:
-    """Returns the name of the field for each key in a model's JSON."""
-    return {field.serialization_alias or name: name for name, field in kind.model_fields.items()}
 
 
 def _dump(model: BaseModel) -> Any:
@@ -172,7 +167,7 @@ def _parts(value: Any, plain: Any) -> list[tuple[Any, Any]]:
     if not isinstance(plain, dict):
         return []
     if isinstance(value, BaseModel):
-        fields = {key: vars(value).get(name) for key, name in _field_names(type(value)).items()}
+        fields = {key: vars(value).get(name) for key, name in field_names(type(value)).items()}
         fields.update(value.model_extra or {})
     elif dataclasses.is_dataclass(value):
         fields = {each.name: getattr(value, each.name, None) for each in dataclasses.fields(value)}

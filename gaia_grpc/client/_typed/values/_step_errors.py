@@ -28,15 +28,14 @@ from gaia_grpc.client._typed.values._error_parts import (
     validation_error,
 )
 from gaia_grpc.client._typed.values._models import Models
-from gaia_grpc.client.attempts import LOG
-from gaia_grpc.errors import FieldViolation, GaiaError
+from gaia_grpc.errors import FieldViolation, GaiaError, UndecodableError
 
 MAX_TEXT_CHARACTERS = 8_192
 """The limit for a message, and for each attribute that is not a model."""
 MAX_ERROR_CHARACTERS = 32_768
 """The limit for all texts of an error, including the members of a group."""
-SHORT_TEXT_CHARACTERS = 200
 MAX_GROUP_MEMBERS = 100
+CATCH_INSIDE = "catch it inside the step, and requeue with --from-start"
 RETRY_HEADERS = ("retry-after", "retry-after-ms")
 _SECRET_NAME = re.compile(
     r"header|cookie|authorization|passw|secret|credential|(api|access|private).?key|token$|^auth$",
@@ -47,26 +46,6 @@ _SECRET_NAME = re.compile(
 def store_error(error: Exception) -> dict[str, Any]:
     """Returns JSON of a bounded size."""
     return _ErrorWriter().store(error)
-
-
-def shorten_error(stored: dict[str, Any]) -> dict[str, Any]:
-    """Keeps the classes, the start of the message, and short attributes such as `status_code`."""
-    short = _short_texts(stored)
-    short.update(classes=stored["classes"], message=stored["message"][:SHORT_TEXT_CHARACTERS])
-    short.update(
-        {key: _short_texts(stored[key]) for key in ("attributes", "enums") if key in stored}
-    )
-    if "members" in stored:
-        short["members"] = [shorten_error(each) for each in stored["members"]]
-    return short
-
-
-def _short_texts(values: dict[str, Any]) -> dict[str, Any]:
-    return {
-        name: value
-        for name, value in values.items()
-        if isinstance(value, str) and len(value) <= SHORT_TEXT_CHARACTERS
-    }
 
 
 class _ErrorWriter:
@@ -234,18 +213,27 @@ def _simple(value: Any) -> Any:
 
 
 def load_error(stored: dict[str, Any]) -> Exception:
-    """Returns an error of the stored class; if that is not loaded, of its nearest base."""
-    for name in stored["classes"]:
-        for kind in loaded_classes(name, Exception):
-            if issubclass(kind, _StoredMessage):
-                continue
-            with suppress(Exception):  # a class may refuse to be created in this way
-                error = _restore(kind, stored)
-                if "members" in stored or _message(error) == stored["message"]:
-                    return error
-                return _restore(_with_stored_message(kind), stored)
-        LOG.warning("a stored error gets its base class, since %r is not available", name)
-    return Exception(stored["message"])
+    """Raises `UndecodableError` rather than return a base class, which `except` may not match."""
+    name = stored["classes"][0]
+    kinds = [
+        each for each in loaded_classes(name, Exception) if not issubclass(each, _StoredMessage)
+    ]
+    for kind in kinds:
+        try:
+            error = _restore(kind, stored)
+            if "members" in stored or _message(error) == stored["message"]:
+                return error
+            return _restore(_with_stored_message(kind), stored)
+        except UndecodableError:  # that of a member or a cause
+            raise
+        except Exception as refusal:  # a class may refuse to be created in this way
+            if kind is kinds[-1]:
+                text = f"its error {name} can't be copied; {CATCH_INSIDE}"
+                raise UndecodableError(text) from refusal
+    raise UndecodableError(
+        f"the class {name} of its error is not loaded; import or define it at the top of a "
+        f"module, also under its old name if you have renamed it, and requeue. Or {CATCH_INSIDE}"
+    )
 
 
 def _restore(kind: type[Exception], stored: dict[str, Any]) -> Exception:

@@ -3,7 +3,7 @@
 `value` is its JSON, and all that release 0.7.0 reads. If the return annotation alone does not
 restore the value, `models` has the layout of its pydantic models. With `needs_models`, the
 annotation would give other classes, so it can't replace a class that is not loaded. `fits` names an
-annotation against which the restored value need not be validated.
+annotation against which the restored value need not be validated. `zones` has the time zones.
 """
 
 from __future__ import annotations
@@ -18,9 +18,19 @@ from pydantic import BaseModel, ValidationError
 
 from gaia_grpc.client._typed.values._annotations import classes_in, has_generic_model
 from gaia_grpc.client._typed.values._changes import Changes
-from gaia_grpc.client._typed.values._codec import ordered_json, report, return_codec, undecodable
+from gaia_grpc.client._typed.values._codec import (
+    NOT_FINITE,
+    TOO_DEEP,
+    Use,
+    ordered_json,
+    report,
+    return_codec,
+    undecodable,
+    unreadable,
+)
 from gaia_grpc.client._typed.values._models import SDK_METADATA, Models
 from gaia_grpc.client._typed.values._stored_handles import StorableHandle, load_handle, store_handle
+from gaia_grpc.client._typed.values._zones import name_zones, with_zones
 from gaia_grpc.errors import InvalidArgumentError, UndecodableError
 
 
@@ -45,19 +55,32 @@ class StepCodec:
         if isinstance(value, StorableHandle):
             return store_handle(value)
         try:
+            entry, changes = self._entry_of(value)
+        except InvalidArgumentError as error:
+            if error.message in (NOT_FINITE, TOO_DEEP):
+                raise
+            text = f"{error.message}; check its function's return annotation"
+            raise InvalidArgumentError(text) from None
+        if changes.zones and not changes.has_iterator:
+            copy = self.load(entry)
+            entry["zones"] = name_zones(copy, Changes(value, copy, self._hint).zones)
+            changes = self._changes(value, entry)
+        report(changes, f"the result of {self._name}", Use.RESULT)
+        return entry
+
+    def _entry_of(self, value: Any) -> tuple[dict[str, Any], Changes]:
+        try:
             entry = {"value": self._codec.dump(value) if self._codec else _plain_json(value)}
             changes = self._changes(value, entry)
         except InvalidArgumentError:
             if not (entry := self._with_models(value, are_needed=True)):
                 raise
-            changes = self._changes(value, entry)
-        else:
-            is_response = isinstance(value, BaseModel) and vars(value).keys() & SDK_METADATA
-            is_incomplete = changes.losses or changes.has_unset_fields or is_response
-            if is_incomplete and not changes.has_iterator:  # which can't be read again
-                entry, changes = self._improve(value, entry, changes)
-        report(changes, f"the result of {self._name}")
-        return entry
+            return entry, self._changes(value, entry)
+        is_response = isinstance(value, BaseModel) and vars(value).keys() & SDK_METADATA
+        is_incomplete = changes.losses or changes.has_unset_fields or is_response
+        if is_incomplete and not changes.has_iterator:  # which can't be read again
+            return self._improve(value, entry, changes)
+        return entry, changes
 
     def _improve(
         self, value: Any, entry: dict[str, Any], changes: Changes
@@ -94,13 +117,14 @@ class StepCodec:
 
     def _changes(self, value: Any, entry: dict[str, Any]) -> Changes:
         try:
+            self._checked = None
             copy = self.load(entry)
             self._checked = None if "models" in entry else (entry["value"], copy)
             return Changes(value, copy, self._hint)
         except InvalidArgumentError:
             raise
         except Exception as error:  # a validator may raise anything
-            raise UndecodableError(f"reading the value raises {type(error).__name__}") from error
+            raise unreadable(error) from error
 
     def load(self, entry: dict[str, Any]) -> Any:
         """Returns a new copy of the stored value."""
@@ -109,6 +133,10 @@ class StepCodec:
         checked, self._checked = self._checked, None
         if checked and checked[0] is entry["value"] and "models" not in entry:
             return checked[1]
+        value = self._decode(entry)
+        return with_zones(value, entry["zones"]) if "zones" in entry else value
+
+    def _decode(self, entry: dict[str, Any]) -> Any:
         data = ordered_json(entry["value"])
         if "models" in entry:
             try:
