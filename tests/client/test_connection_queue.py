@@ -66,7 +66,7 @@ async def test_handlers_connect_in_turn_and_the_worker_warns_once(database, capl
     assert (database.connected, database.queue.waiters) == (["a", "b", "c"], [])
     [warning] = caplog.messages
     assert "'school' has no free connection" in warning
-    assert "set 'GAIA_CLOSE_AFTER_CALL' to True" in warning
+    assert "connections.close_all" in warning
 
 
 async def test_handlers_fail_with_the_databases_error_if_none_connects(database):

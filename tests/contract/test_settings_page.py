@@ -16,7 +16,6 @@ NO_SETTINGS = {
     "GAIA_TOKEN",  # of the shell, in the lines that `gaia access show` prints
     "GAIA_DATA",  # of `make evaluate`
     "GAIA_TASK_TYPE",  # of the programs that `gaia conformance` starts
-    "GAIA_CLOSE_AFTER_CALL",  # a key in Django's DATABASES
 }
 
 

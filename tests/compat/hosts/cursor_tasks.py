@@ -2,7 +2,6 @@
 
 import asyncio
 import gc
-import multiprocessing
 import os
 import sqlite3
 import threading
@@ -24,7 +23,6 @@ DATABASE = {
     "NAME": "postgres",
     "USER": "postgres",
     "CONN_MAX_AGE": int(os.environ["CONN_MAX_AGE"]),
-    "GAIA_CLOSE_AFTER_CALL": bool(os.environ["CLOSES"]),
     "OPTIONS": {"pool": {"min_size": 1, "max_size": 2}} if os.environ["POOL"] else {},
 }
 SQLITE = {"ENGINE": "django.db.backends.sqlite3", "NAME": "school.db"}
@@ -205,12 +203,3 @@ def query_later(_: str) -> None:
 @app.task("end_outlasting")
 async def end_outlasting(_: str) -> None:
     may_end.set()
-
-
-@app.task("fork")
-def fork(_: str) -> list[int]:
-    """Returns its own backend, and those of its children."""
-    own = query("select pg_backend_pid()")
-    connections.close_all()
-    with multiprocessing.get_context("fork").Pool(2, maxtasksperchild=1) as pool:
-        return [own, *pool.map(query, ["select pg_backend_pid()"] * 2, chunksize=1)]

@@ -3,13 +3,14 @@
 import asyncio
 import multiprocessing
 import os
+from contextlib import nullcontext
 from contextvars import ContextVar
 from unittest import mock
 
 import django
 from asgiref.sync import sync_to_async
 from django.conf import settings
-from django.db import connection, connections
+from django.db import connection, connections, transaction
 from django.db.backends.signals import connection_created
 from django.dispatch import receiver
 
@@ -23,6 +24,8 @@ DATABASE = {
     "PORT": os.environ["DATABASE_PORT"],
     "CONN_MAX_AGE": int(os.environ["CONN_MAX_AGE"]),
 }
+if os.environ["POOL"]:  # the manual of 0.12.0 advised both
+    DATABASE |= {"OPTIONS": {"pool": {"min_size": 1, "max_size": 4}}, "GAIA_CLOSE_AFTER_CALL": True}
 settings.configure(DATABASES={"default": DATABASE})
 django.setup()
 app = App()
@@ -56,6 +59,16 @@ async def by_function(school: str) -> str:
 @app.task("by_callproc")
 async def by_callproc(school: str) -> str:
     await sync_to_async(lambda: connection.cursor().callproc("set_school", [school]))()
+    return await fetch_after_the_model(GET_SCHOOL)
+
+
+turn = asyncio.Lock()
+
+
+@app.task("in_turn")
+async def in_turn(school: str) -> str:
+    async with turn:  # so that a pool would give each task the connection of the one before
+        await afetch(SET_SCHOOL, school)
     return await fetch_after_the_model(GET_SCHOOL)
 
 
@@ -96,14 +109,37 @@ async def in_schema(_: str) -> int:
     return await afetch("select pg_backend_pid()")
 
 
+def choose_tenant(school):
+    """Like django-tenants, it sets the tenant once after each `close`."""
+    connection.tenant, connection.is_tenant_set = school, False
+    close = connection.close
+
+    def close_and_forget():
+        connection.is_tenant_set = False
+        close()
+
+    connection.close = close_and_forget
+
+
+def backend_and_tenant():
+    if not connection.is_tenant_set:
+        fetch(SET_SCHOOL, connection.tenant)
+        connection.is_tenant_set = True
+    return fetch("select pg_backend_pid()"), fetch(GET_SCHOOL)
+
+
 @app.task("fork")
-def fork(_: str) -> list[int]:
-    connections.close_all()
-    backends = []
-    for _ in range(2):
-        with multiprocessing.get_context("fork").Pool(1) as pool:
-            backends.append(pool.apply(fetch, ["select pg_backend_pid()"]))
-    return backends
+def fork(way: str) -> list[tuple[int, str]]:
+    """Returns what the handler sees, then two children, and then the handler again."""
+    choose_tenant("oak")
+    with transaction.atomic() if way == "in a transaction" else nullcontext():
+        seen = [backend_and_tenant()]
+        if way == "closed":
+            connections.close_all()
+        for _ in range(2):
+            with multiprocessing.get_context("fork").Pool(1) as pool:
+                seen.append(pool.apply(backend_and_tenant))
+        return [*seen, backend_and_tenant()]
 
 
 @app.task("welcome")

@@ -5,7 +5,6 @@ import asyncio
 import pytest
 
 from tests.compat.hosts.test_databases import CLIENTS, database, run, working
-from tests.support.pages import ROOT
 from tests.support.patience import PATIENCE_S
 
 __all__ = ["database", "working"]
@@ -25,16 +24,16 @@ def until_at_most(database):
         yield wait
 
 
-@pytest.mark.parametrize("recipe", ["", "yes"], ids=["default", "pool"])
-async def test_a_caught_error_keeps_no_connection(working, until_at_most, recipe):
-    async with working("cursor", slots=2, pool=recipe, closes=recipe) as client:
+@pytest.mark.parametrize("pool", ["", "yes"], ids=["default", "pool"])
+async def test_a_caught_error_keeps_no_connection(working, until_at_most, pool):
+    async with working("cursor", slots=2, pool=pool) as client:
         # `asyncio.to_thread` returns before its thread has closed its connections.
         for kind, wait_s in (("catch", 0), ("catch_in_thread", PATIENCE_S)):
             for way in ("cursor", "many", "model", "transaction"):
                 for _ in range(3):  # more than the pool has
                     await run(client, kind, way)
                 assert await run(client, "open_on_sqlite", wait_s) == 0, (kind, way)
-                await until_at_most(2 if recipe else 0)
+                await until_at_most(2 if pool else 0)
 
 
 @pytest.mark.parametrize("pool", ["", "yes"], ids=["default", "pool"])
@@ -62,11 +61,3 @@ async def test_only_idle_threads_close_their_connections_after_the_maximum_age(
         await run(client, "end_outlasting")
         assert await outlasting
         await until_at_most(0)
-
-
-async def test_forked_children_need_the_recipe_without_its_pool(working):
-    async with working("cursor", closes="yes") as client:
-        assert len(set(await run(client, "fork"))) == 3
-    page = (ROOT / "docs/reference/workers.md").read_text(encoding="utf-8")
-    below_recipe = page.partition('["pool"] = ')[2].partition("\n## ")[0]
-    assert "if a handler forks" in below_recipe
