@@ -1,3 +1,4 @@
+import { checkOptions } from "./options.js";
 import { checkNumber } from "./values.js";
 
 export const MAX_DELAY_MS = 30 * 24 * 3600 * 1000;
@@ -45,6 +46,7 @@ export class Retry extends Error {
 
   constructor(message?: string, options: { afterMs?: number; cause?: unknown } = {}) {
     super(message, options);
+    checkOptions("Retry", options, ["afterMs", "cause"]);
     if (options.afterMs !== undefined) checkNumber("afterMs", options.afterMs, 0, MAX_DELAY_MS);
     this.afterMs = options.afterMs;
   }

@@ -42,7 +42,8 @@ export interface Gaia {
   ): Promise<Task<Result> | undefined>;
   /**
    * Yields each alert event once and in order, also if peers fail. Alerts about students need the
-   * role `teacher` or `operator`; a `reader` gets only those about the cluster.
+   * role `teacher` or `operator`; a `reader` gets only those about the cluster. A `classroomId`,
+   * `studentId` or `teacherId` without a value throws, unless another of them has one.
    */
   alerts(options?: AlertOptions): AsyncIterableIterator<AlertEvent>;
 }
@@ -51,12 +52,11 @@ export interface Gaia {
 export function connect(options: ConnectOptions = {}): Gaia {
   const settings = readSettings(options);
   const cluster = new Cluster(settings);
-  const caller = { cluster, checkOptions: settings.checkOptions };
   return {
     serve: (handlers, options = {}) => serve(settings, handlers, options),
-    enqueue: (type, data, options = {}) => enqueue(caller, type, data, options),
-    task: (id) => taskOf(caller, id),
-    find: (type, key, options = {}) => find(caller, type, key, options),
-    alerts: (options = {}) => followAlerts(caller, options),
+    enqueue: (type, data, options = {}) => enqueue(cluster, type, data, options),
+    task: (id) => taskOf(cluster, id),
+    find: (type, key, options = {}) => find(cluster, type, key, options),
+    alerts: (options = {}) => followAlerts(cluster, options),
   };
 }

@@ -145,26 +145,38 @@ describe("the package", { concurrency: true }, () => {
     assert.equal((await stored(task.id)).retryCount, 1);
   });
 
-  it("warns once of each unknown option", async () => {
-    const warnings: string[] = [];
-    const log = (message: string) => message.includes("ignores") && warnings.push(message);
+  it("refuses each unknown option before any effect", async () => {
+    const refusal = (call: string, option: string) => ({
+      name: "TypeError",
+      message: new RegExp(`^${call} has no option "${option}"; it takes`),
+    });
     // @ts-expect-error: unknown option
-    const client = connect({ log, host: "redis" });
-    const ofBullMq = { delay: 3_600_000, priority: 1 };
+    assert.throws(() => connect({ host: "redis" }), refusal("connect", "host"));
+    // @ts-expect-error: unknown option
+    assert.throws(() => new Retry("busy", { after: 30 }), refusal("Retry", "after"));
+    const client = connect();
+    const ofBullMq = { delay: 3_600_000, idempotencyKey: "refused" };
     // @ts-expect-error: unknown option, although it is in no literal
-    const [task] = await Promise.all([1, 2].map(() => client.enqueue("idle", 1, ofBullMq)));
-    // @ts-expect-error: unknown option
-    await task?.status({ timeout: 1 });
-    // @ts-expect-error: unknown option
-    await client.serve({ idle() {} }, { limiter: {}, signal: AbortSignal.abort() });
-    assert.deepEqual(
-      warnings.map((each) => each.replace(/ ignores the option|;.*/g, "")),
-      ['connect "host"', 'enqueue "delay"', 'status "timeout"', 'serve "limiter"'],
-    );
-    assert.match(`${warnings[1]}`, /it takes .*delayMs/);
+    await assert.rejects(client.enqueue("idle", 1, ofBullMq), /no option "delay"; .*delayMs/);
+    assert.equal(await client.find("idle", "refused"), undefined);
+    const task = client.task("t-1");
+    for (const call of ["status", "result", "resultBytes"] as const) {
+      // @ts-expect-error: unknown option
+      await assert.rejects(task[call]({ timeout: 1 }), refusal(call, "timeout"));
+    }
+    // @ts-expect-error: no options
+    await assert.rejects(task.result(5000), /result needs an object of options/);
+    const options = { limiter: {}, signal: AbortSignal.abort() };
+    await assert.rejects(client.serve({ idle() {} }, options), refusal("serve", "limiter"));
   });
 
-  it("warns of an unknown option of alerts, and keeps the filter", async (test) => {
+  it("accepts an unknown option that is undefined", async () => {
+    const options = { priority: 1, attempt: undefined };
+    const task = await connect().enqueue("idle", 1, options);
+    assert.equal((await stored(task.id)).priority, 1);
+  });
+
+  it("takes a field of alerts by either of its names", async (test) => {
     const subscribeAlerts = async function* ({ filter }: SubscribeAlertsRequest) {
       yield {
         event: { alert: { classroomId: filter?.classroomId, studentId: filter?.studentId } },
@@ -173,15 +185,11 @@ describe("the package", { concurrency: true }, () => {
     const cluster = await startFake(test, (router) =>
       router.service(AlertService, { subscribeAlerts }),
     );
-    const warnings: string[] = [];
-    const log = (message: string) => message.includes("ignores") && warnings.push(message);
-    const options = { limit: 3, classroomId: "5b", student_id: "ben" };
-    for await (const { alert } of connect({ cluster, log }).alerts(options)) {
+    const options = { limit: undefined, classroomId: "5b", student_id: "ben" };
+    for await (const { alert } of connect({ cluster }).alerts(options)) {
       assert.deepEqual([alert.classroomId, alert.studentId], ["5b", "ben"]);
       break;
     }
-    assert.equal(warnings.length, 1);
-    assert.match(`${warnings[0]}`, /^alerts ignores the option "limit"; it takes classroomId/);
   });
 
   it("finds the best match of a key, and trusts no peer that ignores that", async (test) => {

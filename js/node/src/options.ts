@@ -1,0 +1,11 @@
+/** Throws for an option that the call does not know. One that is `undefined` asks for nothing. */
+export function checkOptions(call: string, options: unknown, known: readonly string[]): void {
+  const given = options ?? {};
+  const takes = `it takes ${known.join(", ")}`;
+  if (typeof given !== "object")
+    throw new TypeError(`${call} needs an object of options; ${takes}`);
+  for (const [name, value] of Object.entries(given)) {
+    if (value === undefined || known.includes(name)) continue;
+    throw new TypeError(`${call} has no option ${JSON.stringify(name)}; ${takes}`);
+  }
+}
