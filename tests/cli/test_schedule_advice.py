@@ -18,7 +18,7 @@ from tests.support.patience import PATIENCE_S
 
 @pytest.mark.parametrize(
     ("cron", "interval"),
-    [("0/45 * * * *", "45m"), ("0 */36 * * *", "36h"), ("0 0 */45 * *", "45d")],
+    [("0/45 * * * *", "45m"), ("0 */18 * * *", "18h")],
 )
 def test_a_step_that_is_no_interval_gets_a_warning(cron, interval):
     assert f"--every {interval}" in step_warning(cron)
@@ -63,11 +63,16 @@ def test_a_step_that_makes_both_day_fields_count_gets_a_warning(cron, dates, wee
 
 
 def test_the_command_and_the_sdk_warn_and_create_the_schedule(gaia, cluster3, caplog):
-    code, _, error = gaia("schedules", "put", "slow", "--type", "slow", "--cron", "*/90 * * * *")
+    code, _, error = gaia("schedules", "put", "slow", "--type", "slow", "--cron", "*/45 * * * *")
     with connect_blocking(cluster3.addresses) as client:
-        client.schedules.put("slow", "slow", cron="*/90 * * * *")
+        client.schedules.put("slow", "slow", cron="*/45 * * * *")
         client.schedules.delete("slow")
-    assert (code, "--every 90m" in error, "every=5400" in caplog.text) == (0, True, True)
+    assert (code, "--every 45m" in error, "every=2700" in caplog.text) == (0, True, True)
+
+
+def test_a_step_beyond_its_field_creates_no_schedule(gaia):
+    code, _, error = gaia("schedules", "put", "odd", "--type", "odd", "--cron", "*/90 * * * *")
+    assert (code, "--every 90m" in error, "odd" in gaia("schedules")[1]) == (1, True, False)
 
 
 def test_the_doctor_does_not_advise_cancelling_a_finished_task(gaia, cluster3):

@@ -3,7 +3,7 @@
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.services.due_times import check_times
+from gaia_grpc.services.due_times import check_times, plan_run
 
 
 def error_of(cron):
@@ -46,3 +46,28 @@ def test_the_error_names_an_expression_that_is_accepted(cron, equivalent):
 def test_no_expression_is_guessed_if_none_is_equivalent(cron, advice):
     assert advice in error_of(cron)
     assert "write `" not in error_of(cron)
+
+
+@pytest.mark.parametrize(
+    ("cron", "advice"),
+    [
+        ("*/90 * * * *", "--every 90m"),
+        ("5,0-59/061 * * * *", "--every 61m"),
+        ("0 3/25 * * *", "--every 25h"),
+        ("0 0 */32 * *", "--every 32d"),
+        ("0 0 1 JAN-DEC/13 *", "month `JAN-DEC/13`"),
+        ("0 0 * * */14", "day-of-week `*/14`"),
+    ],
+)
+def test_a_step_beyond_its_field_is_refused(cron, advice):
+    assert advice in error_of(cron)
+
+
+def test_a_step_as_long_as_its_field_is_accepted():
+    assert not error_of("*/60 */24 */31 */12 */7")
+
+
+async def test_a_stored_schedule_with_a_step_beyond_its_field_still_runs_each_hour():
+    hour_ms = 3_600_000
+    run = await plan_run(task_pb2.Schedule(cron="*/90 * * * *"), hour_ms)
+    assert (run.due_ms, run.next_ms) == ([hour_ms], 2 * hour_ms)

@@ -20,19 +20,16 @@ LOG = logging.getLogger("gaia_grpc.schedules")
 _STEP_FIELDS = (
     ("minute", 60, "hour", 60),
     ("hour", 3_600, "day", 24),
-    ("day", 86_400, "month", 31),
 )
 """The first fields of a cron expression: unit, its seconds, period, and units in that period."""
 
 
 def step_warning(cron: str) -> str:
-    """Returns a warning if a step such as `*/90` does not mean what it seems to."""
+    """Returns a warning if a step such as `*/45` does not mean what it seems to."""
     for word, (unit, unit_s, period, length) in zip(cron.split(), _STEP_FIELDS, strict=False):
-        found = re.fullmatch(r"(?:\*|[0-9]+|0-59|0-23|1-31)/0*([1-9][0-9]{0,8})", word)
+        found = re.fullmatch(r"(?:\*|[0-9]+|0-59|0-23)/0*([1-9][0-9]{0,8})", word)
         step = int(found[1]) if found else 1
-        # No step divides every month, so only one that exceeds them all is surely a mistake.
-        is_misleading = step > length if unit == "day" else length % step != 0
-        if is_misleading:
+        if length % step:
             return (
                 f"`{word}` does not mean every {step} {unit}s, because cron restarts the count "
                 f"each {period}; for that interval use `--every {step}{unit[0]}`, or "
@@ -104,12 +101,13 @@ class SchedulesApi:
             allow_overlap=allow_overlap,
             missed_runs=missed_runs_of(missed_runs),
         )
-        if warning := step_warning(cron):
-            LOG.warning("schedule %r: %s", name, warning)
         request = task_pb2.PutScheduleRequest(schedule=schedule, request_id=request_id)
-        return await self._connection.call(
+        response: task_pb2.PutScheduleResponse = await self._connection.call(
             lambda peer: peer.tasks.PutSchedule, request, timeout=timeout
         )
+        if warning := step_warning(cron):
+            LOG.warning("schedule %r: %s", name, warning)
+        return response
 
     async def pause(
         self, name: str, *, request_id: str = "", timeout: Seconds | None = None
