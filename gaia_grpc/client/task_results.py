@@ -98,6 +98,13 @@ def _note(last: list[task_pb2.Task], task: task_pb2.Task) -> None:
     last[:] = [task]
 
 
+def require_type(task: task_pb2.Task, task_type: str) -> task_pb2.Task:
+    """Returns the task. One of another type is not found, since its id may come from a user."""
+    if task.task_type != task_type:
+        raise NotFoundError(f"task {task.task_id} is not of the type {task_type}")
+    return task
+
+
 def result_of(task: task_pb2.Task) -> bytes:
     """Returns the result of a finished task.
 

@@ -9,11 +9,12 @@ from dataclasses import dataclass
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.app import App, step
+from gaia_grpc.app import App, Mailbox, Signal, step
 from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, new_task
 from gaia_grpc.errors import (
     ConfigError,
     FailedPreconditionError,
+    NotFoundError,
     PermissionDeniedError,
     ResourceExhaustedError,
     TaskCancelledError,
@@ -369,19 +370,61 @@ async def test_a_remote_task_is_not_served_and_its_wrong_result_is_its_own_error
     )
 
 
-async def test_a_worker_warns_about_a_placeholder(rig, caplog):
-    @rig.app.task("mail")
-    async def mail(to: str) -> None:
-        """Another worker sends it."""
-        ...  # noqa: PIE790
-
+async def test_a_placeholder_may_be_called_but_not_served(rig):
     @rig.app.task("nothing")
     async def nothing(_: None) -> None:
         pass
 
-    await rig.app.register(Worker(rig.client, name="w"))
-    [warning] = [each for each in caplog.messages if "`...`" in each]
-    assert "app.remote('mail'" in warning
+    callers = App(rig.client.connection.addresses)
+
+    @callers.task("mail")
+    async def mail(to: str) -> None:
+        """Another worker sends it."""
+        ...  # noqa: PIE790
+
+    worker = Worker(rig.client, name="w")
+    with pytest.raises(ConfigError, match=r"only `\.\.\.`.*app\.remote\('mail'"):
+        await callers.register(worker)
+    await rig.app.register(worker)
+    try:
+        handle = await mail.enqueue("ana")
+        async with worker:
+            await rig.run(nothing, None)
+        assert (await handle.status()).state == "PENDING"
+    finally:
+        await asyncio.to_thread(callers.close)
+
+
+async def read_output(handle):
+    return [each async for each in handle.output()]
+
+
+@pytest.mark.parametrize(
+    "use",
+    [
+        lambda handle: handle.result(timeout=TIMEOUT_S),
+        lambda handle: handle.status(),
+        lambda handle: handle.send(Signal("verdict", str), "good"),
+        lambda handle: handle.send(Mailbox("inbox", str), "hello"),
+        lambda handle: handle.cancel(),
+        read_output,
+    ],
+    ids=["result", "status", "signal", "message", "cancel", "output"],
+)
+async def test_a_handle_does_not_reach_a_task_of_another_type(rig, use):
+    @rig.app.task("salary")
+    async def salary(name: str) -> int:
+        current_job().write("4200")
+        return 4200
+
+    mark, waiting = rig.app.remote("mark", str, int), await rig.tasks.enqueue("review")
+    async with rig.worker():
+        for task in (await rig.run(salary, "ana"), waiting.task):
+            with pytest.raises(NotFoundError, match=f"task {task.task_id} is not of the type mark"):
+                await use(mark.handle(task.task_id))
+    after = (await rig.tasks.get(waiting)).task
+    assert (after.state, after.child_count) == (task_pb2.TASK_STATE_PENDING, 0)
+    assert after.unread_messages == 0
 
 
 @pytest.mark.parametrize("is_wrapped", [False, True])

@@ -33,7 +33,7 @@ from gaia_grpc.client.calls._cleanup import shielded
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import Codec
 from gaia_grpc.client.jobs import Fail, _Suspend, current_job
-from gaia_grpc.client.task_results import outcome_error, result_of, state_word
+from gaia_grpc.client.task_results import outcome_error, require_type, result_of, state_word
 from gaia_grpc.client.task_specs import new_task
 from gaia_grpc.common.task_parts import MAX_CHILDREN
 from gaia_grpc.errors import (
@@ -45,6 +45,7 @@ from gaia_grpc.errors import (
 
 A = TypeVar("A")
 R = TypeVar("R")
+T = TypeVar("T")
 
 JUST_ENQUEUED_S = 0.005
 """So soon after its enqueue a task is hardly ever finished, so `result` begins with its watch."""
@@ -74,9 +75,23 @@ class TaskHandle(StorableHandle, Generic[R]):
         self._caller, self._codec = caller, codec
         self._enqueued: tuple[float, str, task_pb2.TaskState.ValueType] | None = None
         """When the enqueue returned, and the task's type and state."""
+        self._has_its_type = False
 
     def __repr__(self) -> str:
         return f"<TaskHandle {self.task_id}>"
+
+    def _checked(self, call: Callable[[Client], Awaitable[T]]) -> Callable[[Client], Awaitable[T]]:
+        """Adds a read of the task's type to a call that does not read the task itself."""
+
+        async def checked(client: Client) -> T:
+            if not self._has_its_type:
+                request = task_pb2.GetTaskRequest(task_id=self.task_id, without_payload=True)
+                found = await client.call(lambda peer: peer.tasks.GetTask, request)
+                require_type(found.task, self._task_type)
+                self._has_its_type = True
+            return await call(client)
+
+        return checked
 
     def _result(self, timeout: Seconds | None) -> Callable[[Client], Awaitable[R]]:
         if (run := current_run.get()) is not None and run.children is not None:
@@ -90,7 +105,11 @@ class TaskHandle(StorableHandle, Generic[R]):
 
         async def result(client: Client) -> R:
             task = await client.tasks._finished(
-                self.task_id, timeout, without_payload=True, just_enqueued=known
+                self.task_id,
+                timeout,
+                without_payload=True,
+                just_enqueued=known,
+                task_type=self._task_type,
             )
             return self._codec.decode(result_of(task))
 
@@ -106,11 +125,15 @@ class TaskHandle(StorableHandle, Generic[R]):
 
     async def status(self) -> TaskStatus:
         """Returns the task's state, progress, open waits and finished steps."""
-        return await self._caller.call(lambda client: read_status(client, self.task_id))
+        return await self._caller.call(
+            lambda client: read_status(client, self.task_id, self._task_type)
+        )
 
     def status_blocking(self) -> TaskStatus:
         """The same as `status`, without asyncio."""
-        return self._caller.call_blocking(lambda client: read_status(client, self.task_id))
+        return self._caller.call_blocking(
+            lambda client: read_status(client, self.task_id, self._task_type)
+        )
 
     def _send(
         self, signal: Signal[A] | Mailbox[A], value: A, message_id: str
@@ -129,22 +152,24 @@ class TaskHandle(StorableHandle, Generic[R]):
 
         See `TasksApi.send_signal` and `TasksApi.send_message` for errors.
         """
-        await self._caller.call(self._send(signal, value, message_id))
+        await self._caller.call(self._checked(self._send(signal, value, message_id)))
 
     def send_blocking(
         self, signal: Signal[A] | Mailbox[A], value: A, *, message_id: str = ""
     ) -> None:
         """The same as `send`, without asyncio."""
-        self._caller.call_blocking(self._send(signal, value, message_id))
+        self._caller.call_blocking(self._checked(self._send(signal, value, message_id)))
 
     async def cancel(self, reason: str = "") -> None:
         """Cancels the task and its children."""
-        await self._caller.call(lambda client: client.tasks.cancel(self.task_id, reason))
+        await self._caller.call(self._checked(lambda at: at.tasks.cancel(self.task_id, reason)))
 
     async def output(self) -> AsyncIterator[OutputChunk]:
         """Yields what the task writes with `current_job().write`, until it has finished."""
         call = self._caller.call
-        stream: OutputStream = await call(lambda at: at.tasks.output(self.task_id).__aenter__())
+        stream: OutputStream = await call(
+            self._checked(lambda at: at.tasks.output(self.task_id).__aenter__())
+        )
         try:
             while (chunk := await call(lambda _: stream.next())) is not None:
                 yield chunk
@@ -193,12 +218,13 @@ class Task(Generic[A, R]):
     def _handle_of(self, response: Any, options: Options) -> TaskHandle[R]:
         self._caller.after_enqueue(options.get("idempotency_key") or "", response.task_id)
         handle = self.handle(response.task_id)
+        handle._has_its_type = True
         if isinstance(response, task_pb2.EnqueueTaskResponse):  # with a key, it may be an old task
             handle._enqueued = time.monotonic(), self.name, response.task.state
         return handle
 
     def handle(self, task_id: str) -> TaskHandle[R]:
-        """Returns the handle of an existing task of this type."""
+        """Returns the handle of a task. If that has another type, calls raise `NotFoundError`."""
         handle: TaskHandle[R] = TaskHandle(task_id, self._caller, self._result)
         handle._task_type = self.name
         return handle

@@ -86,7 +86,7 @@ def is_placeholder(function: Callable[..., Any]) -> bool:
     """Returns whether the body is only `...`, perhaps after a docstring."""
     try:
         definition = ast.parse(textwrap.dedent(inspect.getsource(function))).body[0]
-    except Exception:  # it is only for a warning, and the source may be missing or a fragment
+    except Exception:  # the source may be missing or a fragment
         return False
     if not isinstance(definition, ast.FunctionDef | ast.AsyncFunctionDef):
         return False
