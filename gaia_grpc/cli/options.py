@@ -10,14 +10,14 @@ from typing import Annotated, Any, TypeVar
 
 import typer
 
-from gaia_grpc.common.addresses import parse_targets
+from gaia_grpc.common.addresses import LOCAL_PEERS, parse_targets
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.choice import VARIABLE as TRANSPORT
 from gaia_grpc.http2.choice import choose_transport
 
 Result = TypeVar("Result")
 
-DEFAULT_CLUSTER = "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053"
+DEFAULT_CLUSTER = LOCAL_PEERS
 
 ClusterOption = Annotated[
     str,

@@ -110,7 +110,9 @@ class Attempts:
         pause *= 0.5 + self.draw()
         return max(pause, (retry_after_ms or 0) / 1000 * (1 + 0.25 * self.draw()))
 
-    def final_error(self, *, read: bool, timeout_s: float, request_id: str) -> GaiaError:
+    def final_error(
+        self, *, read: bool, timeout_s: float, request_id: str, advice: str = ""
+    ) -> GaiaError:
         """Returns the error of a call that ran out of time."""
         last = self.last or UnavailableError("no attempt was made")
         attempts = counted(self.failed, "attempt")
@@ -123,7 +125,7 @@ class Attempts:
         if isinstance(last, OverloadedError | ResourceExhaustedError):
             kind: type[GaiaError] = type(last)
         else:
-            kind = UnavailableError
+            kind, text = UnavailableError, text + advice
         return kind(
             text,
             metadata=last.metadata,

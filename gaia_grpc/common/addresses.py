@@ -10,6 +10,9 @@ from ipaddress import IPv4Address, IPv6Address, ip_address
 
 from gaia_grpc.errors import ConfigError
 
+LOCAL_PEERS = "127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053"
+"""Those of `gaia up`, which the SDK and the commands call if they get no address."""
+
 _ADDRESS = re.compile(r"(?P<host>\[[^\s\[\]/,;]+\]|[^\s:;\[\]/,]+):(?P<port>\d{1,5})", re.ASCII)
 
 

@@ -23,6 +23,7 @@ class Caller(Protocol):
     """What an operation needs of its `Connection`."""
 
     metadata: Metadata
+    advice: str
     draw: Callable[[], float]
     _credentials: Credentials | None
 

@@ -66,7 +66,7 @@ class Route:
         except TimeoutError as error:
             raise UnavailableError(
                 f"no peer reported the cell of the school {self._school_id} in time: check "
-                "the addresses, and `gaia schools find`"
+                f"the addresses, and `gaia schools find`{self.given.advice}"
             ) from error
 
     async def _find_school(self) -> Cell:
