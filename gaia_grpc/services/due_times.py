@@ -17,14 +17,10 @@ from cronsim import CronSim, CronSimError
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.common.cron_fields import FIELDS, step_error
 from gaia_grpc.errors import FieldViolation
 from gaia_grpc.services.cron_dialects import other_option, translate
 
-FIELDS = ("minute", "hour", "day-of-month", "month", "day-of-week")
-"""As cronsim names them in its errors."""
-LENGTHS = (60, 24, 31, 12, 7)
-"""The number of values of each field."""
-UNITS = {"minute": "m", "hour": "h", "day-of-month": "d"}
 ALIASES = {
     "@hourly": "0 * * * *",
     "@daily": "0 0 * * *",
@@ -56,19 +52,6 @@ def check_times(schedule: task_pb2.Schedule) -> Iterator[FieldViolation]:
         yield FieldViolation(
             "schedule.time_zone", "is unknown; write it exactly as in Europe/Berlin"
         )
-
-
-def step_error(expression: str) -> str:
-    """Returns the error for a step such as `*/90`, which cronsim takes for one value."""
-    for word, name, length in zip(expression.split(), FIELDS, LENGTHS, strict=False):
-        step = max(map(int, re.findall(r"/(\d+)", word)), default=1)
-        if step > length:
-            interval = f" (`--every {step}{UNITS[name]}`)" if name in UNITS else ""
-            return (
-                f"has the {name} `{word}`, but cron restarts a step after {length}: set an "
-                f"interval instead{interval}"
-            )
-    return ""
 
 
 def _advice(expression: str) -> str:
