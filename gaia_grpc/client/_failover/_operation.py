@@ -14,7 +14,7 @@ from gaia_grpc.client._failover._link import MIN_PATIENCE_S, Link, Metadata
 from gaia_grpc.client._failover._stream import Attempt, CallStream
 from gaia_grpc.client._failover._supervisor import Supervisor
 from gaia_grpc.client.retry import Attempts, Next
-from gaia_grpc.client.rpc_errors import leader_hint, to_gaia_error
+from gaia_grpc.client.rpc_errors import UNREACHABLE, leader_hint, to_gaia_error
 from gaia_grpc.common.credentials import HEADER, Credentials, reload_token
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError, UnauthenticatedError, UnavailableError
 
@@ -122,17 +122,22 @@ class Operation(ABC):
             del link.attempts[attempt]
             self._moved_to = attempt.moved_to
 
-    async def open_stream(self, link: Link, timeout_s: float) -> CallStream | None:
-        """Returns the link's stream once it is open; None if the peer refuses it."""
+    async def open_stream(self, link: Link, timeout_s: float, *, waits: bool) -> CallStream | None:
+        """Returns the link's open stream; None if the attempt should be a plain RPC.
+
+        An attempt that `waits` fails if the stream was just lost, and its retry gets a new one. As
+        a plain RPC it would hold one of a proxy's few connections for its whole wait.
+        """
         if not (link.is_open or link.is_refused):
             link.open()
             await self.wait(link, self.begin(timeout_s))
-        if (stream := link.stream) is None or not link.is_open:
-            return None
-        # gRPC knows of a lost connection before this loop does. A call that was never sent must
-        # not end with an unknown outcome.
-        ready = grpc.ChannelConnectivity.READY
-        if link.peer.channel.get_state() is not ready:
+        if link.is_open:
+            # gRPC knows of a lost connection before this loop does. A call that was never sent
+            # must not end with an unknown outcome.
+            if link.peer.channel.get_state() is grpc.ChannelConnectivity.READY:
+                return link.stream
             self.supervisor.retire(link)
-            return None
-        return stream
+        if waits and not link.is_refused:
+            text = f"the call was not sent: the connection to {link.peer.address} was lost"
+            raise UnavailableError(text, reason=UNREACHABLE)
+        return None

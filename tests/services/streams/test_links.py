@@ -272,3 +272,32 @@ async def test_a_slow_response_outlasts_its_attempt_and_renewals_pass_it(monkeyp
                 await client.sessions.heartbeat(session_id)
                 assert len((await large).task.payload) == 1 << 20
                 assert len(attempts) == 1
+
+
+@pytest.mark.parametrize("wait", ["lock", "watch"])
+async def test_a_wait_that_meets_a_lost_connection_gets_a_new_stream(monkeypatch, wait):
+    """As a plain RPC, it would hold one of a proxy's few connections until its end."""
+    async with serve_peer() as peer, streaming(peer) as client:
+        await client.locks.acquire("a", owner="first")
+        task_id = (await client.tasks.enqueue("a")).task_id
+        channel, states = client.connection.peers.preferred.channel, [grpc.ChannelConnectivity.IDLE]
+        get_state = channel.get_state
+        monkeypatch.setattr(
+            channel, "get_state", lambda **more: states.pop() if states else get_state(**more)
+        )
+        if wait == "lock":
+            waiting = asyncio.create_task(client.locks.acquire("a", owner="second", wait=60))
+            await eventually(lambda: peer.port.calls.running == 1)
+        else:
+            waiting = asyncio.create_task(read_for_ever(client.tasks.watch(task_id=task_id)))
+            await eventually(lambda: peer.port.calls.streams == 1)
+        links = client.connection._supervisor._links
+        assert not states
+        assert sum(len(each.stream.sent) for each in links if each.stream) == 1
+        await cancel(waiting)
+
+
+async def read_for_ever(watch):
+    async with watch:
+        async for _ in watch:
+            pass
