@@ -22,6 +22,7 @@ from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.task_view import parse_state, state_text
 from gaia_grpc.cli.unread_messages import noting_discarded
 from gaia_grpc.client._tasks._bulk import update_all
+from gaia_grpc.client._tasks._listing import check_student_filter
 from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import ConfigError, GaiaError
 
@@ -41,6 +42,9 @@ NewerOption = Annotated[
 ]
 AccountOption = Annotated[str | None, typer.Option("--account", help="Only tasks of this account.")]
 FairKeyOption = Annotated[str | None, typer.Option("--fair-key", help="Only this fair key.")]
+StudentOption = Annotated[
+    str | None, typer.Option("--student", help="Only tasks that name this student.")
+]
 DryRunOption = Annotated[bool, typer.Option("--dry-run", help="Only show what would happen.")]
 ChildrenOption = Annotated[
     bool,
@@ -59,11 +63,12 @@ def make_filter(
     newer_than: str | None,
     account: str | None,
     fair_key: str | None,
+    student: str | None = None,
     task_id: str | None = None,
     cancel_id: int | None = None,
 ) -> task_pb2.TaskFilter:
     # An unset shell variable would otherwise widen the filter.
-    if "" in (task_type, state, error_type, account, fair_key, task_id):
+    if "" in (task_type, state, error_type, account, fair_key, student, task_id):
         raise ConfigError("a value of the filter is empty: fill it in, or leave its option out")
     return task_pb2.TaskFilter(
         task_type=task_type or "",
@@ -73,6 +78,7 @@ def make_filter(
         newer_than=parse_duration("--newer-than", newer_than),
         account=account or "",
         fair_key=fair_key or "",
+        student_id=student or "",
         task_id=task_id or "",
         cancel_id=cancel_id or 0,
     )
@@ -102,6 +108,8 @@ def run_bulk(
         include_children=include_children,
         dry_run=True,
     )
+    if tasks.student_id:
+        run_async(_check_student_filter(cluster, tasks.student_id))
     done = ask(cluster, lambda peer: peer.tasks.BulkUpdateTasks, request, COUNT_TIMEOUT_S)
     if verb == "delete" and not (dry_run or done.count):
         erase_expired_tasks(cluster)
@@ -134,6 +142,11 @@ def run_bulk(
         if not dry_run:
             raise typer.Exit(1)
     return done
+
+
+async def _check_student_filter(cluster: str, student_id: str) -> None:
+    async with connect(cluster) as client:
+        await check_student_filter(client.connection, student_id)
 
 
 def note_skipped_children(count: int, verb: str, *, dry_run: bool = False) -> None:
@@ -217,6 +230,7 @@ def delete_tasks(
     newer_than: NewerOption = None,
     account: AccountOption = None,
     fair_key: FairKeyOption = None,
+    student: StudentOption = None,
     include_children: ChildrenOption = False,
     dry_run: DryRunOption = False,
     yes: YesOption = False,
@@ -225,7 +239,7 @@ def delete_tasks(
 ) -> None:
     """Delete finished tasks, and erase their payloads, results and output from the disks."""
     tasks = make_filter(
-        task_type, state, error_type, older_than, newer_than, account, fair_key, task_id
+        task_type, state, error_type, older_than, newer_than, account, fair_key, student, task_id
     )
     done = run_bulk(
         cluster, "delete", tasks, dry_run, yes, json_output, include_children=include_children

@@ -69,6 +69,7 @@ def put_schedule(
     max_retries: task_options.Retries = None,
     fair_key: task_options.FairKey = "",
     account: task_options.Account = "",
+    student: task_options.Student = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -82,6 +83,7 @@ def put_schedule(
         max_retries=max_retries,
         fair_key=fair_key,
         account=account,
+        student_id=task_options.student_id_of(student),
     )
     schedule = task_pb2.Schedule(
         name=name,

@@ -72,6 +72,12 @@ def list_tasks(
     key: Annotated[
         str | None, typer.Option("--key", help="Only with this idempotency key.")
     ] = None,
+    student: bulk.StudentOption = None,
+    error_type: bulk.ErrorTypeOption = None,
+    older_than: bulk.OlderOption = None,
+    newer_than: bulk.NewerOption = None,
+    account: bulk.AccountOption = None,
+    fair_key: bulk.FairKeyOption = None,
     newest_first: Annotated[
         bool, typer.Option("--newest-first", help="Begin with the newest task.")
     ] = False,
@@ -85,7 +91,11 @@ def list_tasks(
     """List tasks by id."""
     if key == "":  # an unset shell variable would otherwise list all tasks
         raise ConfigError("--key is empty: fill it in, or leave it out")
+    shared = bulk.make_filter(
+        None, None, error_type, older_than, newer_than, account, fair_key, student
+    )
     request = task_pb2.ListTasksRequest(
+        **{field.name: value for field, value in shared.ListFields()},
         task_type=task_type,
         state=parse_state(state),
         parent_task_id=parent,
@@ -97,7 +107,11 @@ def list_tasks(
     found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit, check)
     if json_output:
         print_json(found)
-        return
+    else:
+        _print_tasks(found)
+
+
+def _print_tasks(found: task_pb2.ListTasksResponse) -> None:
     note_shared("this list")
     school = ("SCHOOL",) if any(task.school_id for task in found.tasks) else ()
     columns = ("TASK", "TYPE", "STATE", "PRIORITY", "AFFINITY", "RETRIES", "TOKEN", "CLAIMED BY")
@@ -236,6 +250,7 @@ def enqueue_task(
     max_retries: task_options.Retries = None,
     fair_key: task_options.FairKey = "",
     account: task_options.Account = "",
+    student: task_options.Student = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -252,6 +267,7 @@ def enqueue_task(
         max_retries=max_retries,
         fair_key=fair_key,
         account=account,
+        student_id=task_options.student_id_of(student),
     )
     answer = ask(cluster, lambda peer: peer.tasks.EnqueueTask, request)
     if json_output:
@@ -271,6 +287,7 @@ def cancel_task(
     newer_than: bulk.NewerOption = None,
     account: bulk.AccountOption = None,
     fair_key: bulk.FairKeyOption = None,
+    student: bulk.StudentOption = None,
     include_children: bulk.ChildrenOption = False,
     dry_run: bulk.DryRunOption = False,
     yes: bulk.YesOption = False,
@@ -279,7 +296,7 @@ def cancel_task(
 ) -> None:
     """Cancel a task, or all unfinished tasks that match a filter."""
     tasks = bulk.make_filter(
-        task_type, state, error_type, older_than, newer_than, account, fair_key
+        task_type, state, error_type, older_than, newer_than, account, fair_key, student
     )
     if task_id is None:
         bulk.run_bulk(

@@ -33,6 +33,7 @@ class TaskPolicies:
         claim_timeout: Seconds | None = None,
         final_error_types: Sequence[str] = (),
         retention: Seconds | None = None,
+        no_student_data: bool = False,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> task_pb2.PutTaskPolicyResponse:
@@ -50,6 +51,7 @@ class TaskPolicies:
             final_error_types: kinds of errors after which there is no retry: names of exceptions,
                 or from `Retry(..., error_type=...)`.
             retention: seconds for which the cluster keeps finished tasks.
+            no_student_data: declares that its tasks hold no data of a student unless they name one.
             request_id: makes a repeated call of yours safe; by default a new one.
             timeout: seconds for the whole call.
         """
@@ -62,6 +64,7 @@ class TaskPolicies:
             claim_timeout=optional_duration(claim_timeout),
             final_error_types=final_error_types,
             retention=optional_duration(retention),
+            no_student_data=no_student_data,
         )
         return await self._connection.call(
             lambda peer: peer.tasks.PutTaskPolicy,

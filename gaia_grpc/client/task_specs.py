@@ -67,6 +67,7 @@ def new_task(
     depends_on: TaskRef | Iterable[TaskRef] = (),
     fair_key: str = "",
     account: str = "",
+    student_id: str = "",
     headers: Mapping[str, str] | None = None,
 ) -> task_pb2.NewTask:
     """Returns a task for `enqueue_batch`; see `TasksApi.enqueue` for the arguments.
@@ -85,6 +86,7 @@ def new_task(
         depends_on=task_ids_of(depends_on),
         fair_key=fair_key,
         account=account,
+        student_id=student_id,
         headers=task_headers(headers),
     )
 

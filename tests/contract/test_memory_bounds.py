@@ -53,7 +53,7 @@ DEPENDENT = {
     "alert_events": "alert alert_day",
     "answer": "changed_marks",
     "classroom": "ended_lessons left_students",
-    "task": "finished_tasks finished_by_policy ended_tasks",
+    "task": "finished_tasks finished_by_policy ended_tasks deleted_students",
     "window": "episode struggle push_budget late_metrics",
 }
 """These have a few small records for each record of another section."""

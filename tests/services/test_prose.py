@@ -29,6 +29,7 @@ IDENTIFIERS = """
     hold_key earlier_key known_version more_keys answer_ids group_ids link_id code lms_id holder
     provider limit metric_type method methods peer_address client_address members_url
     Place.question_id Place.writing_question_ids IssueLinksRequest.address TaskFilter.error_type
+    ListTasksRequest.error_type
     ListAuditEventsRequest.target Label.value TaskHeader.value SettingChange.value Schedule.cron
     Schedule.time_zone RegisterSessionRequest.name Limit.name DeleteLimitRequest.name
     SetSchedulePausedRequest.name TriggerScheduleRequest.name DeleteScheduleRequest.name

@@ -121,8 +121,21 @@ def led_set():
     return log
 
 
+def tasks_of_a_student():
+    log, task = FlowLog(), {"task_type": "chat", "student_id": "ana"}
+    log.do(put_task_policy={"task_type": "mail", "no_student_data": True})
+    log.do(put_schedule={"name": "n", "task": task, "interval": {"seconds": 60}})
+    log.do(trigger_schedule={"name": "n"})
+    log.spawn(log.begin(student_id="ana"), 1, student_id="ana")
+    log.enqueue("chat")
+    log.do(bulk_update_tasks={"action": "BULK_ACTION_CANCEL", "filter": task})
+    log.do(delete_student_data={"student_id": "ana"})
+    return log
+
+
 EXAMPLES = (
     *(peers, waiting_claims, locks, signals, repeated_output, teachers, requests_for_help, led_set),
     people_of_two_schools,
+    tasks_of_a_student,
     *RARE_LOGS,
 )

@@ -23,7 +23,12 @@ from tests.state.command_examples import EXAMPLES
 IMAGE = Path(__file__).resolve().parents[2] / "protos" / "image.binpb"
 UNKNOWN_FIELD = b"\xc0\xa3\x09\x01"
 """The field 19,000. Protobuf reserves that number, so no message will ever have it."""
-NOT_FOR_APPLY = ("trace_parent", "import_results.source.lead_times_ms")
+NOT_FOR_APPLY = (
+    "trace_parent",
+    "import_results.source.lead_times_ms",
+    "put_task_policy.no_student_data",  # only queries read it
+    "enqueue_child_tasks.tasks.student_id",  # it can only refuse; see tasks/test_students.py
+)
 """Paths that have no effect at any level, except that they may be copied with their message."""
 
 OLD_COMMAND = (

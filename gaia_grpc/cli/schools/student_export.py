@@ -25,6 +25,7 @@ from gaia_grpc.cli.schools.roster_import import SameOption
 from gaia_grpc.cli.schools.same_people import advising_same_people
 from gaia_grpc.cli.schools.student_id import prefix_hint
 from gaia_grpc.cli.schools.student_page import page_of
+from gaia_grpc.cli.schools.student_tasks import INCOMPLETE, make_readable, note_uncertain
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, UnavailableError
 from gaia_grpc.rosters.writer import list_all_classrooms
 
@@ -50,6 +51,7 @@ def export_student(
     --same-people.
 
     In a secure cluster this includes who has read it. Exits with 1 if a peer does not answer.
+    Exits with 3 if it has left out tasks that name no student, and lists their types.
     """
     hint = prefix_hint(cluster, student)
     with advising_same_people():
@@ -62,12 +64,13 @@ def export_student(
         text = page_of(data, events, made)
     else:
         whole: dict[str, Any] = {"exportTime": f"{made.replace(' ', 'T')}Z", **MessageToDict(data)}
+        make_readable(whole, data)
         whole["auditEvents"] = [MessageToDict(each) for each in events]
         text = json.dumps(whole, indent=2, ensure_ascii=False) + "\n"
         # JSON leaves these control characters as they are, and a terminal would obey them.
         text = text.translate({code: f"\\u{code:04x}" for code in range(0x7F, 0xA0)})
     _write(text.encode(), output)
-    is_empty = len(data.ListFields()) == 1 + data.id_is_shared
+    is_empty = len(data.ListFields()) == 1 + data.id_is_shared + data.HasField("uncertain_tasks")
     if hint and is_empty:
         print_note(f"warning: found no records of {student}: {hint}")
     elif hint:
@@ -78,8 +81,11 @@ def export_student(
         print_note(f"warning: {_shared_text(student, is_in_other_roster)}")
     elif data.id_is_shared and not (school_id or same_people):  # as during an upgrade
         print_note(f"warning: several schools have a student {student}; --school exports one")
+    note_uncertain(data.uncertain_tasks, student, "not exported")
     if silent:
         raise UnavailableError(f"the audit log is not complete: no answer from {', '.join(silent)}")
+    if data.HasField("uncertain_tasks"):
+        raise typer.Exit(INCOMPLETE)
 
 
 def _shared_text(student: str, is_in_other_roster: bool) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from html import escape
+from itertools import chain
 from typing import Final
 
 from gaia.access.v1.access_pb2 import AuditEvent
@@ -16,6 +17,8 @@ from gaia.metrics.v1.metrics_pb2 import Aggregate
 from gaia_grpc.cli.output import counted, enum_word, moment_text, printable, time_text
 from gaia_grpc.cli.schools.answers import mark_words, proposal_text
 from gaia_grpc.cli.schools.lessons import cell_text
+from gaia_grpc.cli.schools.student_tasks import outputs_of
+from gaia_grpc.common.task_parts import WAIT_TYPE
 from gaia_grpc.files.lesson_tables import Cells, student_row
 
 STYLE: Final = """
@@ -43,16 +46,22 @@ KINDS: Final = {
 _TIME: Final = re.compile(r"\d{4}-\d\d-\d\d[ \d:]*")
 ELSEWHERE: Final = (
     "GAIA knows the student only by this id. The school keeps names, backups, and what its "
-    "learning apps store. The only texts of the student that GAIA keeps are the written answers "
-    "below. If the school has them marked by a provider's language model, the provider may have a "
-    "copy. The same export as JSON also has each single metric and all figures behind the alerts."
+    "learning apps store. The student's texts are in the written answers and the tasks below. "
+    "If the school lets a provider's language model read them, the provider may have a copy. "
+    "The same export as JSON also has each single metric and all figures behind the alerts."
 )
 
 
 def page_of(data: StudentData, events: Sequence[AuditEvent], made: str) -> str:
     """Returns the whole page; `made` is the time of the export."""
     title = escape(f"Data of {data.student_id}")
-    sections = "".join([*_about_school(data), *_about_work(data), *_about_access(data, events)])
+    about = (
+        _about_school(data),
+        _about_work(data),
+        _about_tasks(data),
+        _about_access(data, events),
+    )
+    sections = "".join(chain(*about))
     return (
         '<!doctype html>\n<html lang="en"><head><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width">'
@@ -249,6 +258,40 @@ def _about_work(data: StudentData) -> Iterator[str]:
         f"alerts; {counted(data.remembered_events, 'fingerprint')} of answers, so that none counts "
         "twice.</p>\n"
     )
+
+
+def _text(content: bytes) -> str | None:
+    return content.decode(errors="replace") or None
+
+
+def _about_tasks(data: StudentData) -> Iterator[str]:
+    outputs = outputs_of(data)
+    yield _section(
+        "Tasks",
+        "Work that the school's programs do for the student, such as a chat or feedback on an "
+        "essay. The texts are as these programs store them.",
+        "Time, Kind, Input, Steps, Output, Result, Error",
+        (
+            (
+                time_text(each.create_time),
+                "message or wait" if each.task_type == WAIT_TYPE else each.task_type,
+                None if each.task_type == WAIT_TYPE else _text(each.payload),
+                _text(each.checkpoint), _text(outputs.get(each.task_id, b"")), _text(each.result),
+                each.last_error or None,
+            )
+            for each in data.tasks
+        ),
+    )  # fmt: skip
+    if data.schedules:
+        yield _section(
+            "Repeated tasks", "They are started at set times.", "Name, Kind, Input",
+            ((each.name, each.task.task_type, _text(each.task.payload)) for each in data.schedules),
+        )  # fmt: skip
+    if data.HasField("uncertain_tasks"):
+        yield (
+            "<p><b>This list may be incomplete.</b> The school's programs also keep tasks of which "
+            "GAIA can't tell whose they are. Ask the school about them.</p>\n"
+        )
 
 
 def _window_row(window: Aggregate) -> Cells:

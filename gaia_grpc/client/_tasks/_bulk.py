@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client._tasks._listing import check_student_filter
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, names_bad_arguments
 from gaia_grpc.client.calls._text import clean_name
 from gaia_grpc.client.connection import Connection
@@ -25,6 +26,7 @@ def task_filter(
     fair_key: str | None = None,
     task_id: TaskRef | None = None,
     cancel_id: int | None = None,
+    student_id: str | None = None,
 ) -> task_pb2.TaskFilter:
     """Returns a filter for `cancel_all`, `requeue_all` and `delete_all`.
 
@@ -32,7 +34,7 @@ def task_filter(
     `ValueError`, since it would silently widen the filter. With the `cancel_id` of a response of
     `cancel_all`, `requeue_all` undoes exactly that cancel.
     """
-    if "" in (task_type, error_type, account, fair_key, task_id) or cancel_id == 0:
+    if "" in (task_type, error_type, account, fair_key, task_id, student_id) or cancel_id == 0:
         raise ValueError("a value of the filter is empty: fill it in, or leave it out")
     return task_pb2.TaskFilter(
         task_type=task_type or "",
@@ -44,6 +46,7 @@ def task_filter(
         fair_key=fair_key or "",
         task_id=task_id_of(task_id) if task_id else "",
         cancel_id=cancel_id or 0,
+        student_id=student_id or "",
     )
 
 
@@ -54,6 +57,8 @@ async def update_all(
 ) -> task_pb2.BulkUpdateTasksResponse:
     """Makes all steps of a bulk action; returns their sums. `on_step` gets each response."""
     count = skipped = dependents = skipped_children = 0
+    if request.filter.student_id and not request.page_token:
+        await check_student_filter(connection, request.filter.student_id)
     while True:
         request.request_id = ""
         step: task_pb2.BulkUpdateTasksResponse = await connection.call(

@@ -59,6 +59,12 @@ class SortedKeys(Generic[Key]):
         for earlier in reversed(range(at)):
             yield from reversed(self._blocks[earlier])
 
+    def count_between(self, low: Key, high: Key) -> int:
+        """Returns how many keys are above `low`, up to `high`."""
+        first, last = bisect_right(self._bounds, low), bisect_right(self._bounds, high)
+        before = sum(map(len, self._blocks[first:last])) - bisect_right(self._blocks[first], low)
+        return before + bisect_right(self._blocks[last], high)
+
     def add(self, key: Key) -> None:
         block = self._blocks[-1]
         if block and block[-1] < key and len(block) < BLOCK_KEYS:  # most keys come in order

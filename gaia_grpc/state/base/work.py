@@ -9,7 +9,7 @@ sends batches and calls again, timers stay due, and a `Backlog` keeps the effect
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from typing import TYPE_CHECKING, Final
 
 from gaia.command.v1 import snapshot_pb2
@@ -82,6 +82,11 @@ class Backlog:
 
     def __len__(self) -> int:
         return len(self._items)
+
+    @property
+    def items(self) -> Collection[Item]:
+        """Those that wait."""
+        return self._items
 
     def add(self, items: Iterable[Item]) -> None:
         """Handles items in order, after those that wait."""

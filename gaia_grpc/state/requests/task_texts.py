@@ -1,4 +1,4 @@
-"""Finds and erases what users wrote about a task in stored outcomes: its keys and its errors.
+"""Finds and erases what users wrote about a task in stored outcomes: its keys, student and errors.
 
 The task's id, state and times stay, so a retry still gets its outcome and applies nothing twice.
 """
@@ -12,7 +12,14 @@ from typing import Final
 from gaia.command.v1.command_pb2 import CommandResult, CompletionResults, Refusal, TaskResults
 from gaia.task.v1 import task_pb2
 
-TEXT_FIELDS: Final = ("idempotency_key", "fair_key", "account", "last_error", "last_error_type")
+TEXT_FIELDS: Final = (
+    "idempotency_key",
+    "fair_key",
+    "account",
+    "last_error",
+    "last_error_type",
+    "student_id",
+)
 """No stored outcome has a payload, checkpoint, result or history."""
 KEY_REUSED_TEXT: Final = "the idempotency_key came with other content before"
 REFERENCE_BYTES: Final = 160

@@ -408,6 +408,9 @@ class ClassroomTable:
             )
         return named or owner
 
+    def enrollment_digests(self, classroom_id: str, student_id: str) -> bytes:
+        return self._records[classroom_id].enrollments.students.get(student_id, b"")
+
     def forget_student(self, student_id: str) -> int:
         """Removes a student from every classroom in reach; returns from how many."""
         self.seats.forget_student(student_id)

@@ -6,8 +6,8 @@ The log still holds the student's data until it is compacted, and this command h
 node drops the log up to `last_index` as soon as a snapshot covers it.
 
 A command that was under way reaches the log later, with its text, even if apply refuses it. The
-state no longer knows whom it has deleted. So for a day, any text about an unknown answer, alert or
-student sets `late_index`, and each peer then cleans its disk again.
+state no longer knows whom it has deleted. So for a day, any text about an unknown answer, alert,
+task or student sets `late_index`, and each peer then cleans its disk again.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.answers.record import answer_number_of
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import LEAVING_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import LEAVING_LEVEL, SHARES_LEVEL, STUDENT_TASKS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.history.histories import Histories
@@ -34,8 +34,8 @@ from gaia_grpc.state.metrics.table import MetricsTable
 from gaia_grpc.state.requests.table import RequestTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
 from gaia_grpc.state.spanning.student_schools import StudentSchools
+from gaia_grpc.state.spanning.student_tasks import StudentTasks
 
-NO_QUERIES: Final[Mapping[str, QueryHandler]] = {}
 LATE_MS: Final = 86_400_000
 """As long as a browser keeps an unsent answer."""
 
@@ -52,6 +52,7 @@ class StudentDataTable:
         access: AccessTable,
         lessons: LessonTable,
         answers: AnswerTable,
+        tasks: StudentTasks,
     ) -> None:
         self._context = context
         self._requests = requests
@@ -62,7 +63,9 @@ class StudentDataTable:
         self._lessons = lessons
         self._answers = answers
         self._histories = histories
-        self._schools = StudentSchools(context, classrooms, lessons, answers)
+        self._tasks = tasks
+        self._schools = StudentSchools(context, classrooms, lessons, answers, tasks)
+        tasks.tasks.on_missing(self._note_missing_task)
         self.last_index = 0
         """Index of the last deletion; 0 if there was none."""
         self.late_index = 0
@@ -85,7 +88,7 @@ class StudentDataTable:
         }
         """The commands with text by or about a student, and whether that student may be gone."""
         self.commands: Mapping[str, CommandHandler] = {"delete_student_data": self._delete_one}
-        self.queries = NO_QUERIES
+        self.queries: Mapping[str, QueryHandler] = {"task_deletion": tasks.deletion}
         self.parts: Sequence[Part] = (Section("deletions", self._freeze, self._load),)
 
     def settings_changed(self) -> None:
@@ -103,6 +106,8 @@ class StudentDataTable:
         student_id = body.student_id
         context = self._context
         is_shared = self._classrooms.shares(student_id, context.school_id)
+        of_tasks = classroom_pb2.DeleteStudentDataResponse()
+        self._tasks.forget(student_id, of_tasks)
         removed_answers = self._answers.forget_student(student_id)
         removed_results = self._answers.forget_results(student_id)
         events, alerts = self._alerts.forget_student(student_id)
@@ -118,6 +123,7 @@ class StudentDataTable:
             compact_through_index=context.index,
             id_is_shared=is_shared and context.feature_level >= SHARES_LEVEL,
         )
+        answer.MergeFrom(of_tasks)
         self._requests.forget_student(
             student_id, lambda room: self._classrooms.is_foreign(room, context.school_id)
         )
@@ -131,9 +137,15 @@ class StudentDataTable:
 
     def note_text(self, name: str, body: Any) -> None:
         """Looks at a command of `with_text`, before it is judged or found to be a retry."""
-        is_recent = self._last_ms and self._context.now_ms < self._last_ms + LATE_MS
-        if is_recent and self.with_text[name](body):
+        if self._is_recent() and self.with_text[name](body):
             self.late_index = self._context.index
+
+    def _note_missing_task(self) -> None:
+        if self._is_recent() and self._context.feature_level >= STUDENT_TASKS_LEVEL:
+            self.late_index = self._context.index
+
+    def _is_recent(self) -> bool:
+        return bool(self._last_ms) and self._context.now_ms < self._last_ms + LATE_MS
 
     def _lacks_answer(self, answer_id: str) -> bool:
         return answer_number_of(answer_id) not in self._answers.store.answers

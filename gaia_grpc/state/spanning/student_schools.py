@@ -10,6 +10,7 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.lessons.store import SEVERAL_SCHOOLS
 from gaia_grpc.state.lessons.table import LessonTable
 from gaia_grpc.state.schools.classrooms import ClassroomTable
+from gaia_grpc.state.spanning.student_tasks import StudentTasks
 
 
 class StudentSchools:
@@ -21,7 +22,9 @@ class StudentSchools:
         classrooms: ClassroomTable,
         lessons: LessonTable,
         answers: AnswerTable,
+        tasks: StudentTasks,
     ) -> None:
+        self._tasks = tasks
         self._context = context
         self._classrooms = classrooms
         self._lessons = lessons.store
@@ -44,6 +47,7 @@ class StudentSchools:
     def _schools_of(self, student_id: str) -> set[str]:
         school_of = self._classrooms.school_of
         schools = self._classrooms.schools_with(student_id)
+        schools.update(self._tasks.schools_of(student_id))
         schools.update(map(school_of, self._answers.rooms_with(student_id)))
         for answer in self._answers.of_student(student_id):
             schools.add(school_of(answer.question.classroom_id))

@@ -14,6 +14,8 @@
     pauses.py            task types that are paused
     open_runs.py         the unfinished tasks of each schedule
     bulk.py              cancels, requeues and deletes tasks by a filter
+    filters.py           the conditions that a list and a bulk action share
+    students.py          finds the tasks that name a student; forgetting.py deletes them
     output.py            the output that an attempt writes and callers read
     dependencies.py      tasks that wait for others; causes.py has their errors
     children.py          the children of each task

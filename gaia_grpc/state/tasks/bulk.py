@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from heapq import heappop, heappush
 from itertools import islice, takewhile
 from typing import Final
 
@@ -23,6 +24,7 @@ from gaia_grpc.state.base import page_tokens, refusal
 from gaia_grpc.state.base.commands import (
     CONVERSATION_LEVEL,
     MAX_EXAMPLES,
+    STUDENT_TASKS_LEVEL,
     TASK_ERASURE_LEVEL,
     UNDO_LEVEL,
 )
@@ -30,13 +32,13 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import TaskEndings
+from gaia_grpc.state.tasks.filters import check_ages, filter_test
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
     CANCELLED,
     FAILED,
     FINISHED_STATES,
     OPEN_STATES,
-    Share,
     State,
     Task,
     state_name,
@@ -55,7 +57,6 @@ STATES: Final[Mapping[int, tuple[State, ...]]] = {
     REQUEUE: (FAILED, CANCELLED),
     task_pb2.BULK_ACTION_DELETE: FINISHED_STATES,
 }
-_NO_SHARE: Final = Share()
 _RANGE: Final = re.compile("([0-9]{1,20}) ([0-9]{1,20}) ([0-9]{1,20})(?: ([0-9]{1,18}))?")
 _CHANGED: Final = re.compile("([0-9]{1,20}):([0-9]{1,20})")
 
@@ -89,6 +90,9 @@ class BulkActions:
     @property
     def _has_undo(self) -> bool:
         return self._context.feature_level >= UNDO_LEVEL
+
+    def _student_of(self, body: task_pb2.BulkUpdateTasksRequest) -> str:
+        return body.filter.student_id if self._context.feature_level >= STUDENT_TASKS_LEVEL else ""
 
     def update(self, body: task_pb2.BulkUpdateTasksRequest) -> command_pb2.CommandResult:
         """Performs one step. A full queue ends it early, and refuses the next one."""
@@ -177,7 +181,7 @@ class BulkActions:
         matches, end = self._test(body, left.began_ms), max([left.last, *changed.values()])
         outcomes = ChildOutcomes(self._context, store)
         with_children = () if body.from_start or body.filter.cancel_id else changed
-        for examined, task in enumerate(store.after(left.first - 1)):
+        for examined, task in enumerate(self._to_count(body, left.first - 1, changed)):
             if task.number > end:
                 break
             if examined == MAX_EXAMINED:
@@ -208,6 +212,32 @@ class BulkActions:
                 changed[task.number], end = last, max(end, last)
         return query_pb2.QueryResult(count_tasks=found)
 
+    def _to_count(
+        self, body: task_pb2.BulkUpdateTasksRequest, after: int, changed: Mapping[int, int]
+    ) -> Iterator[Task]:
+        """Yields the tasks that may match or follow. `changed` grows meanwhile."""
+        store, student_id = self._store, self._student_of(body)
+        if not student_id:
+            yield from store.after(after)
+            return
+        own = store.students.numbers(store.students.groups_of(student_id), after)
+        number, followers = next(own, 0), list[int]()
+
+        def add_dependents(of: int) -> None:
+            for each in store.extras.dependents_of(of) if of in changed else ():
+                heappush(followers, each)
+
+        for each in list(changed):
+            add_dependents(each)
+        while number or followers:
+            if followers and (not number or followers[0] < number):
+                following = heappop(followers)
+            else:
+                following, number = number, next(own, 0)
+            if following > after and (task := store.numbered(following)) is not None:
+                yield task
+                add_dependents(after := following)
+
     def _follows(self, task: Task, action: int, numbers: Mapping[int, int]) -> bool:
         """Returns whether the action on these tasks also ends or deletes this one."""
         if action == REQUEUE or task.state not in STATES[action]:
@@ -222,17 +252,16 @@ class BulkActions:
         states = STATES.get(body.action)
         if states is None:
             raise refusal.invalid("action", "action is required")
-        # Older versions don't know cancel_id, so below its level it must have no effect.
+        # Older versions don't know these two fields, so below their levels they have no effect.
         names_set = {field.name for field, _ in body.filter.ListFields()}
+        if not self._student_of(body):
+            names_set.discard("student_id")
         if not names_set or (names_set == {"cancel_id"} and not self._has_undo):
             raise refusal.invalid("filter", "the filter is empty, and would match every task")
         if body.filter.state and body.filter.state not in states:
             names = ", ".join(map(state_name, states))
             raise refusal.invalid("filter.state", f"this action applies only to the states {names}")
-        older = body.filter.older_than.ToMilliseconds()
-        newer = body.filter.newer_than.ToMilliseconds()
-        if body.filter.HasField("newer_than") and newer <= older:
-            raise refusal.invalid("filter.newer_than", "newer_than must be longer than older_than")
+        check_ages(body.filter, "filter.")
         if token:
             numbers = _RANGE.fullmatch(page_tokens.decode(_selection(body), token))
             if numbers is None or (numbers[4] and not self._has_undo):
@@ -250,7 +279,12 @@ class BulkActions:
         before its own turn, and become a dead letter.
         """
         store, newest_first = self._store, body.action == CANCEL
-        tasks = store.before(left.last + 1) if newest_first else store.after(left.first - 1)
+        start = left.last + 1 if newest_first else left.first - 1
+        tasks = store.before(start) if newest_first else store.after(start)
+        if student_id := self._student_of(body):
+            groups = store.students.groups_of(student_id)
+            numbers = store.students.numbers(groups, start, descending=newest_first)
+            tasks = filter(None, map(store.numbered, numbers))
         # A list, since the action may drop tasks. That is also why each is looked up again.
         in_range = takewhile(lambda task: left.first <= task.number <= left.last, tasks)
         examined = list(islice(in_range, MAX_EXAMINED))
@@ -268,24 +302,19 @@ class BulkActions:
     def _test(self, body: task_pb2.BulkUpdateTasksRequest, began_ms: int) -> Callable[[Task], bool]:
         wanted, sight = body.filter, self._context.sight
         states = (wanted.state,) if wanted.state else STATES[body.action]
-        task_type, error_type, fair_key = wanted.task_type, wanted.error_type, wanted.fair_key
-        account, school_id = wanted.account, sight.school_id if sight else ""
+        task_type, school_id = wanted.task_type, sight.school_id if sight else ""
+        student_id = self._student_of(body)
         cancel_id = wanted.cancel_id if self._has_undo else 0
         is_undo = cancel_id != 0 and body.action == REQUEUE
-        newest_ms = began_ms - wanted.older_than.ToMilliseconds()
-        newer_than_ms = wanted.newer_than.ToMilliseconds()
-        oldest_ms = began_ms - newer_than_ms if newer_than_ms else 0
+        passes = filter_test(wanted, self._store.extras, began_ms)
 
         def matches(task: Task) -> bool:
             if task.state not in states or task_type not in ("", task.task_type):
                 return False
-            share = task.share or _NO_SHARE
             return (
-                oldest_ms <= task.create_ms <= newest_ms
+                passes(task)
                 and (task.state in OPEN_STATES or task.update_ms <= began_ms)
-                and error_type in ("", self._store.extras.error_type(task.number))
-                and fair_key in ("", share.fair_key)
-                and account in ("", share.account)
+                and student_id in ("", task.rare.student_id)
                 # An undo also covers the dependents in other schools that failed with the cancel.
                 and (school_id in ("", task.school) or (is_undo and task.state == FAILED))
                 and cancel_id in (0, task.rare.cancel_id)

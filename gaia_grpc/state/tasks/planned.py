@@ -9,7 +9,7 @@ from typing import Final, TypeAlias
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.state.tasks.memory import new_task_bytes
+from gaia_grpc.state.tasks.memory import new_task_bytes, student_bytes
 from gaia_grpc.state.tasks.record import Share, Task
 
 Key: TypeAlias = tuple[str, str]
@@ -25,7 +25,7 @@ class Planned:
     Each read from a message is slow, so only the fields that are set are read, once.
     """
 
-    task_type = affinity = idempotency_key = fair_key = account = ""
+    task_type = affinity = idempotency_key = fair_key = account = student_id = ""
     payload = content_digest = b""
     priority = delay_ms = deadline_ms = 0
     max_retries: int | None = None
@@ -54,4 +54,6 @@ class Planned:
         input_bytes = len(self.payload) + len(self.encoded_headers)
         key = None if self.key is None else self.key[1]
         self.size_bytes = new_task_bytes(input_bytes, key, len(self.targets))
+        if self.student_id:
+            self.size_bytes += student_bytes(self.student_id)
         return self.size_bytes

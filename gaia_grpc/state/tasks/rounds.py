@@ -41,7 +41,7 @@ class TaskRounds:
 
     def continue_as_new(self, body: task_pb2.ContinueAsNewRequest) -> command_pb2.CommandResult:
         """Ends the claim, and begins the next round. A retry with its token changes nothing."""
-        if not _has_continued(self._store.existing(body.task_id), body):
+        if not _has_continued(self._store.addressed(body.task_id), body):
             self._continue(self._claimed(body.task_id, body.claim_token, body.session_id), body)
         return command_pb2.CommandResult(done=command_pb2.Done())
 

@@ -73,7 +73,7 @@ def random_task(store, draw, number):
     task.headers, task.session_id = encode_headers(headers), "s-1"
     task.key = draw.choice((None, ("pat", text(draw))))
     task.parent, task.progress_micro = count(draw), count(draw)
-    task.set_rare(waited_retries=count(draw), round=count(draw))
+    task.set_rare(waited_retries=count(draw), round=count(draw), student_id=text(draw))
     return task, fields | optional_fields(store, draw, task) | {
         "task_id": task_id_of(number),
         "headers": headers,
@@ -84,6 +84,7 @@ def random_task(store, draw, number):
         "max_output_bytes": 8_192,
         "waited_retries": task.rare.waited_retries,
         "round": task.rare.round,
+        "student_id": task.rare.student_id,
     }
 
 

@@ -24,9 +24,9 @@ COMPARED_AT_EVERY_LEVEL = {
     *("delay", "deadline", "depends_on"),
 }
 """The digest of 0.1.0 has these. Never add one."""
-REFUSED_BELOW_THEIR_LEVEL = {"fair_key", "account"}
+REFUSED_BELOW_THEIR_LEVEL = {"fair_key", "account", "student_id"}
 NOT_IN_TEMPLATES = {"idempotency_key", "headers", "ordered_payload", "depends_on"}
-NOT_IN_CHILDREN = {"depends_on", "fair_key", "account"}
+NOT_IN_CHILDREN = {"depends_on", "fair_key", "account", "student_id"}
 
 
 def new_task(name="", **fields):

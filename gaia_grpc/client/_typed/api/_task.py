@@ -64,6 +64,7 @@ class Options(ChildOptions, total=False):
     idempotency_key: str
     fair_key: str
     account: str
+    student_id: str
 
 
 class TaskHandle(StorableHandle, Generic[R]):
@@ -264,6 +265,7 @@ class Task(Generic[A, R]):
         store: dict[str, Any] | None = None,
         *,
         signals: Mapping[Any, Any] | None = None,
+        student_id: str = "",
     ) -> R:
         """Makes one attempt without a cluster, for a unit test. Errors are raised as they are.
 
@@ -273,7 +275,7 @@ class Task(Generic[A, R]):
         """
         store = {} if store is None else store
         store_signals(store, signals or {})
-        data = await run_locally(self._handler, self.spec(argument), store)
+        data = await run_locally(self._handler, self.spec(argument, student_id=student_id), store)
         return cast(R, self._result.decode(data))
 
     def continue_as_new(self, argument: A) -> R:

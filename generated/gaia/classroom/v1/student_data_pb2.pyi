@@ -10,6 +10,7 @@ from gaia.answer.v1 import answer_pb2 as _answer_pb2
 from gaia.join.v1 import join_pb2 as _join_pb2
 from gaia.lesson.v1 import lesson_pb2 as _lesson_pb2
 from gaia.metrics.v1 import metrics_pb2 as _metrics_pb2
+from gaia.task.v1 import task_pb2 as _task_pb2
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from google.protobuf.internal import containers as _containers
@@ -50,6 +51,10 @@ class StudentData(_message.Message):
     ID_IS_SHARED_FIELD_NUMBER: _builtins.int
     RESULTS_FIELD_NUMBER: _builtins.int
     ACCOUNTS_FIELD_NUMBER: _builtins.int
+    TASKS_FIELD_NUMBER: _builtins.int
+    TASK_OUTPUTS_FIELD_NUMBER: _builtins.int
+    SCHEDULES_FIELD_NUMBER: _builtins.int
+    UNCERTAIN_TASKS_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     remembered_events: _builtins.int
@@ -116,6 +121,24 @@ class StudentData(_message.Message):
     def accounts(self) -> _containers.RepeatedCompositeFieldContainer[Global___StudentAccount]:
         """Accounts of other systems that have sent the student's xAPI statements."""
 
+    @_builtins.property
+    def tasks(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Task]:
+        """Tasks that name the student, with payload, checkpoint, result and history."""
+
+    @_builtins.property
+    def task_outputs(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskOutputPiece]:
+        """What these tasks have written, in pieces."""
+
+    @_builtins.property
+    def schedules(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Schedule]:
+        """Schedules whose task names the student."""
+
+    @_builtins.property
+    def uncertain_tasks(self) -> Global___UncertainTasks:
+        """Tasks and schedules that may hold data of the student, and are left out. Unset if there are
+        none.
+        """
+
     def __init__(
         self,
         *,
@@ -137,14 +160,76 @@ class StudentData(_message.Message):
         id_is_shared: _builtins.bool = ...,
         results: _abc.Iterable[Global___StudentResult] | None = ...,
         accounts: _abc.Iterable[Global___StudentAccount] | None = ...,
+        tasks: _abc.Iterable[_task_pb2.Task] | None = ...,
+        task_outputs: _abc.Iterable[Global___TaskOutputPiece] | None = ...,
+        schedules: _abc.Iterable[_task_pb2.Schedule] | None = ...,
+        uncertain_tasks: Global___UncertainTasks | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["uncertain_tasks", b"uncertain_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accounts", b"accounts", "alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "student_id", b"student_id", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accounts", b"accounts", "alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "schedules", b"schedules", "student_id", b"student_id", "task_outputs", b"task_outputs", "tasks", b"tasks", "uncertain_tasks", b"uncertain_tasks", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___StudentData: _TypeAlias = StudentData  # noqa: Y015
+
+@_typing.final
+class TaskOutputPiece(_message.Message):
+    """TaskOutputPiece continues the stored output of a task."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    DATA_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The task."""
+    data: _builtins.bytes
+    """The bytes after those of its earlier pieces."""
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        data: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["data", b"data", "task_id", b"task_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskOutputPiece: _TypeAlias = TaskOutputPiece  # noqa: Y015
+
+@_typing.final
+class UncertainTasks(_message.Message):
+    """UncertainTasks describes the tasks and schedules of which the cluster can't tell whose they are."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    UNNAMED_TASK_TYPES_FIELD_NUMBER: _builtins.int
+    WITHOUT_SCHOOL_FIELD_NUMBER: _builtins.int
+    without_school: _builtins.int
+    """Tasks and schedules that name the student but no school, if the call names a school and
+    another one has this id too.
+    """
+    @_builtins.property
+    def unnamed_task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The first 100 types, sorted, that have a task or a schedule without a student_id, in any
+        school. It omits GAIA's own types, and those whose policy has no_student_data.
+        """
+
+    def __init__(
+        self,
+        *,
+        unnamed_task_types: _abc.Iterable[_builtins.str] | None = ...,
+        without_school: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["unnamed_task_types", b"unnamed_task_types", "without_school", b"without_school"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___UncertainTasks: _TypeAlias = UncertainTasks  # noqa: Y015
 
 @_typing.final
 class StudentAccount(_message.Message):
@@ -243,6 +328,7 @@ class Membership(_message.Message):
     REMEMBERS_DEVICE_FIELD_NUMBER: _builtins.int
     PLACE_FIELD_NUMBER: _builtins.int
     HAS_LINK_FIELD_NUMBER: _builtins.int
+    ENROLLMENT_DIGESTS_FIELD_NUMBER: _builtins.int
     classroom_id: _builtins.str
     """The classroom."""
     name: _builtins.str
@@ -255,6 +341,8 @@ class Membership(_message.Message):
     """The hash of a secret is kept, by which the device of an earlier lesson sees its answers again."""
     has_link: _builtins.bool
     """The student has a personal link for homework. The link itself is not exported."""
+    enrollment_digests: _builtins.bytes
+    """Digests of the student's enrollments in the school's last export, as in Enrollments."""
     @_builtins.property
     def hold(self) -> _join_pb2.Hold:
         """The hold of a device that has joined under this name; may be absent."""
@@ -279,10 +367,11 @@ class Membership(_message.Message):
         remembers_device: _builtins.bool = ...,
         place: _answer_pb2.Place | None = ...,
         has_link: _builtins.bool = ...,
+        enrollment_digests: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "hold", b"hold", "place", b"place", "seat", b"seat"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "group_ids", b"group_ids", "has_link", b"has_link", "hold", b"hold", "name", b"name", "place", b"place", "remembers_device", b"remembers_device", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_seat", b"_seat", "classroom_id", b"classroom_id", "enrollment_digests", b"enrollment_digests", "group_ids", b"group_ids", "has_link", b"has_link", "hold", b"hold", "name", b"name", "place", b"place", "remembers_device", b"remembers_device", "seat", b"seat", "typed_name", b"typed_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__seat: _TypeAlias = _typing.Literal["seat"]  # noqa: Y015
     _WhichOneofArgType__seat: _TypeAlias = _typing.Literal["_seat", b"_seat"]  # noqa: Y015

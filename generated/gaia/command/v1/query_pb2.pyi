@@ -8,6 +8,7 @@ from gaia.access.v1 import access_pb2 as _access_pb2
 from gaia.alert.v1 import alert_pb2 as _alert_pb2
 from gaia.answer.v1 import answer_pb2 as _answer_pb2
 from gaia.classroom.v1 import classroom_pb2 as _classroom_pb2
+from gaia.classroom.v1 import student_data_pb2 as _student_data_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.command.v1 import command_pb2 as _command_pb2
 from gaia.command.v1 import join_record_pb2 as _join_record_pb2
@@ -99,6 +100,7 @@ class Query(_message.Message):
     LIST_SCHEDULES_FIELD_NUMBER: _builtins.int
     DUE_SCHEDULES_FIELD_NUMBER: _builtins.int
     WATCH_OUTPUT_FIELD_NUMBER: _builtins.int
+    TASK_DELETION_FIELD_NUMBER: _builtins.int
     credential: _builtins.int
     """Number of the caller's credential; 0 if a peer asks for itself."""
     school_id: _builtins.str
@@ -331,6 +333,10 @@ class Query(_message.Message):
     def watch_output(self) -> _task_pb2.WatchOutputRequest:
         """The next piece of a task's output."""
 
+    @_builtins.property
+    def task_deletion(self) -> Global___TaskDeletionQuery:
+        """Whether the tasks of a deleted student are gone."""
+
     def __init__(
         self,
         *,
@@ -393,12 +399,13 @@ class Query(_message.Message):
         list_schedules: _task_pb2.ListSchedulesRequest | None = ...,
         due_schedules: Global___DueSchedulesQuery | None = ...,
         watch_output: _task_pb2.WatchOutputRequest | None = ...,
+        task_deletion: Global___TaskDeletionQuery | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "score_sessions", b"score_sessions", "task_deletion", b"task_deletion", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "credential", b"credential", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "school_id", b"school_id", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "credential", b"credential", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "school_id", b"school_id", "score_sessions", b"score_sessions", "task_deletion", b"task_deletion", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets", "count_tasks", "list_schedules", "due_schedules", "watch_output"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets", "count_tasks", "list_schedules", "due_schedules", "watch_output", "task_deletion"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1247,6 +1254,7 @@ class QueryResult(_message.Message):
     LIST_SCHEDULES_FIELD_NUMBER: _builtins.int
     DUE_SCHEDULES_FIELD_NUMBER: _builtins.int
     WATCH_OUTPUT_FIELD_NUMBER: _builtins.int
+    TASK_DELETION_FIELD_NUMBER: _builtins.int
     AUDITED_STUDENT_IDS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def refusal(self) -> _command_pb2.Refusal:
@@ -1481,6 +1489,10 @@ class QueryResult(_message.Message):
         """Of watch_output."""
 
     @_builtins.property
+    def task_deletion(self) -> Global___TaskDeletion:
+        """Of task_deletion."""
+
+    @_builtins.property
     def audited_student_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Students whose data is in the answer without their ids, for the audit log. No caller gets them."""
 
@@ -1545,13 +1557,14 @@ class QueryResult(_message.Message):
         list_schedules: _task_pb2.ListSchedulesResponse | None = ...,
         due_schedules: Global___DueSchedules | None = ...,
         watch_output: _task_pb2.WatchOutputResponse | None = ...,
+        task_deletion: Global___TaskDeletion | None = ...,
         audited_student_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "task_deletion", b"task_deletion", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alert_events", b"alert_events", "answer_changes", b"answer_changes", "audited_student_ids", b"audited_student_ids", "body", b"body", "claim_wait", b"claim_wait", "count_records", b"count_records", "count_tasks", b"count_tasks", "detector_inputs", b"detector_inputs", "due_schedules", b"due_schedules", "explain_assignment", b"explain_assignment", "export_student_data", b"export_student_data", "find_credential", b"find_credential", "get_aggregate", b"get_aggregate", "get_classroom", b"get_classroom", "get_grading_work", b"get_grading_work", "get_history", b"get_history", "get_hold", b"get_hold", "get_join", b"get_join", "get_lock", b"get_lock", "get_mark", b"get_mark", "get_places", b"get_places", "get_principal", b"get_principal", "get_queue_stats", b"get_queue_stats", "get_seats", b"get_seats", "get_session", b"get_session", "get_set", b"get_set", "get_settings", b"get_settings", "get_task", b"get_task", "get_work", b"get_work", "list_aggregates", b"list_aggregates", "list_alerts", b"list_alerts", "list_answers", b"list_answers", "list_budgets", b"list_budgets", "list_classrooms", b"list_classrooms", "list_detector_inputs", b"list_detector_inputs", "list_interventions", b"list_interventions", "list_lessons", b"list_lessons", "list_limits", b"list_limits", "list_links", b"list_links", "list_lms", b"list_lms", "list_locks", b"list_locks", "list_principals", b"list_principals", "list_question_texts", b"list_question_texts", "list_questions", b"list_questions", "list_results", b"list_results", "list_schedules", b"list_schedules", "list_schools", b"list_schools", "list_sessions", b"list_sessions", "list_sets", b"list_sets", "list_task_policies", b"list_task_policies", "list_tasks", b"list_tasks", "lock_wait", b"lock_wait", "look_up_code", b"look_up_code", "look_up_link", b"look_up_link", "refusal", b"refusal", "score_sessions", b"score_sessions", "task_deletion", b"task_deletion", "watch_output", b"watch_output", "watch_sessions", b"watch_sessions", "watch_tasks", b"watch_tasks", "window_changes", b"window_changes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets", "count_tasks", "list_schedules", "due_schedules", "watch_output"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["refusal", "get_session", "list_sessions", "score_sessions", "get_task", "list_tasks", "get_queue_stats", "explain_assignment", "claim_wait", "get_aggregate", "list_aggregates", "get_history", "list_alerts", "alert_events", "list_interventions", "get_lock", "get_classroom", "list_classrooms", "get_settings", "watch_sessions", "watch_tasks", "lock_wait", "list_locks", "list_task_policies", "detector_inputs", "list_detector_inputs", "get_principal", "list_principals", "list_lms", "find_credential", "get_seats", "count_records", "list_schools", "list_questions", "list_question_texts", "list_answers", "get_mark", "get_grading_work", "get_set", "answer_changes", "window_changes", "list_sets", "get_work", "get_join", "look_up_code", "get_hold", "get_places", "list_results", "list_links", "look_up_link", "list_lessons", "export_student_data", "list_limits", "list_budgets", "count_tasks", "list_schedules", "due_schedules", "watch_output", "task_deletion"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -1655,3 +1668,57 @@ class DueSchedules(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___DueSchedules: _TypeAlias = DueSchedules  # noqa: Y015
+
+@_typing.final
+class TaskDeletionQuery(_message.Message):
+    """TaskDeletionQuery asks whether the tasks of a deleted student are gone."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_ID_FIELD_NUMBER: _builtins.int
+    student_id: _builtins.str
+    """The student."""
+    def __init__(
+        self,
+        *,
+        student_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["student_id", b"student_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskDeletionQuery: _TypeAlias = TaskDeletionQuery  # noqa: Y015
+
+@_typing.final
+class TaskDeletion(_message.Message):
+    """TaskDeletion answers a TaskDeletionQuery."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    IS_RUNNING_FIELD_NUMBER: _builtins.int
+    DELETION_INDEX_FIELD_NUMBER: _builtins.int
+    UNCERTAIN_TASKS_FIELD_NUMBER: _builtins.int
+    is_running: _builtins.bool
+    """Whether later entries have still to delete some."""
+    deletion_index: _builtins.int
+    """Index of the last entry that deleted any task."""
+    @_builtins.property
+    def uncertain_tasks(self) -> _student_data_pb2.UncertainTasks:
+        """What stays although it may be the student's; unset if there is nothing."""
+
+    def __init__(
+        self,
+        *,
+        is_running: _builtins.bool = ...,
+        deletion_index: _builtins.int = ...,
+        uncertain_tasks: _student_data_pb2.UncertainTasks | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["uncertain_tasks", b"uncertain_tasks"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["deletion_index", b"deletion_index", "is_running", b"is_running", "uncertain_tasks", b"uncertain_tasks"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskDeletion: _TypeAlias = TaskDeletion  # noqa: Y015

@@ -346,8 +346,17 @@ def invitations():
     return log
 
 
+def deleted_student():
+    log = Log()
+    log.do(enqueue_tasks={"tasks": [{"task_type": "a", "student_id": "ana"}] * 250})
+    log.do(delete_student_data={"student_id": "ana"})  # more than one entry deletes
+    log.advance(1)
+    return log
+
+
 RARE_LOGS = (
     *(attempts, evictions, flows, conversations, rounds, limits, calls, schedules),
     woken_behind_a_backlog,
+    deleted_student,
     *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),
 )

@@ -1,0 +1,102 @@
+"""Tasks that name their student, from typed tasks to the commands, on a real peer."""
+
+import asyncio
+import json
+import shlex
+from datetime import timedelta
+
+import pytest
+
+from gaia_grpc.app import App, Mailbox
+from gaia_grpc.cli.main import main
+from gaia_grpc.client import Client, Worker, current_job, new_task, task_filter
+from gaia_grpc.errors import FailedPreconditionError, NotFoundError
+from gaia_grpc.testing import Cluster
+
+PATIENCE_S = 120
+WICKED = "<b>Zoë</b> asks"
+app, inbox = App(), Mailbox("inbox", str)
+
+
+@app.task("whose")
+async def whose(_: None) -> str:
+    return current_job().student_id
+
+
+@app.flow("tutor-chat")
+async def chat(is_last_round: bool) -> list[str]:
+    if not is_last_round:
+        current_job().write(await inbox.next(timeout=timedelta(days=1)))
+        return chat.continue_as_new(True)
+    return [current_job().student_id, *await whose.map("child", [None])]
+
+
+@pytest.fixture
+def run(capsys):
+    async def run(line, code=0):
+        assert await asyncio.to_thread(main, shlex.split(line)) == code
+        return capsys.readouterr()
+
+    return run
+
+
+async def test_local_gives_the_student_to_rounds_and_children():
+    assert await chat.local(False, signals={inbox: ["hi"]}, student_id="ana") == ["ana", "ana"]
+
+
+async def test_the_commands_cover_her_tasks_and_name_what_they_can_not(run, monkeypatch):
+    async with Cluster(1) as cluster, Client.connect(cluster.addresses) as client:
+        monkeypatch.setenv("GAIA_CLUSTER", cluster.addresses[0])
+        await app.register(worker := Worker(client, name="tutor"))
+        async with worker:
+            handle = await chat.enqueue(False, student_id="ana")
+            await handle.send(inbox, WICKED)
+            assert await handle.result(timeout=PATIENCE_S) == ["ana", "ana"]
+        many = [new_task("essay", b"\xff", student_id="ana")] * 600  # several entries delete them
+        await client.tasks.enqueue_batch(many)
+        await run("tasks enqueue essay --student ben")
+        await run("schedules put remind-ana --type essay --every 300d --payload hi --student ana")
+        await run("tasks enqueue mail")
+        assert "whose" in (listed := (await run("tasks list --student ana --limit 9")).out)
+        assert "mail" not in listed
+
+        exported = await run("classrooms export-student ana", 3)
+        assert "not exported" in exported.err
+        data = json.loads(exported.out)
+        assert (data["tasks"][0]["output"], data["tasks"][0]["result"]) == (WICKED, '["ana","ana"]')
+        assert data["tasks"][-1]["payloadBase64"] == "/w=="
+        assert data["schedules"][0]["task"]["payload"] == "hi"
+        page = (await run("classrooms export-student ana --html", 3)).out
+        assert "&lt;b&gt;Zoë&lt;/b&gt; asks" in page
+        assert "may be incomplete" in page
+
+        deleted = await client.classrooms.delete_student_data("ana")
+        assert (deleted.removed_tasks, deleted.removed_schedules) == (len(data["tasks"]), 1)
+        assert deleted.compact_through_index > deleted.applied_index
+        left = [(each.task_type, each.student_id) async for each in client.tasks.list()]
+        assert left == [("essay", "ben"), ("mail", "")]
+        with pytest.raises(NotFoundError):
+            await client.tasks.get(handle.task_id)
+
+        assert "cancelled 1 task" in (await run("tasks cancel --student ben --yes")).out
+        said = await run("classrooms forget-student ben --yes", 3)
+        assert ("1 task, 0 schedules" in said.out, "Their types: mail." in said.err) == (True, True)
+        assert "none" in (await run("tasks policy put mail --no-student-data")).out
+        for command in ("forget-student ben --yes", "export-student ben"):
+            assert "name no student" not in (await run(f"classrooms {command}")).err
+
+
+async def test_a_student_is_refused_while_an_older_peer_could_drop_it(run, monkeypatch):
+    pinned = Cluster(1, environment={"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": "32"})
+    async with pinned as cluster, Client.connect(cluster.addresses) as client:
+        monkeypatch.setenv("GAIA_CLUSTER", cluster.addresses[0])
+        tasks, named = client.tasks, new_task("essay", student_id="ana")
+        await tasks.enqueue("essay")
+        calls = [tasks.enqueue("essay", student_id="ana") for _ in range(3)]  # they share a batch
+        calls += [tasks.enqueue_batch([named]), client.schedules.put("n", named, every=60)]
+        calls += [tasks.cancel_all(task_filter(task_type="essay", student_id="ana"))]
+        for error in await asyncio.gather(*calls, return_exceptions=True):
+            assert isinstance(error, FailedPreconditionError)
+            assert error.instance_reason == "FEATURE_LEVEL"
+        assert (await tasks.stats()).pending == 1
+        assert "types: essay." in (await run("classrooms forget-student ana --yes", 3)).err
