@@ -296,6 +296,22 @@ async def test_any_task_is_reached_by_pages_or_its_key_and_can_be_cancelled(site
     await tasks.cancel_all(task_filter(task_type="many"))
 
 
+async def test_a_search_finds_the_tasks_of_a_student(site: Site) -> None:
+    tasks, student_id = site.client.tasks, "ana+math@school.example"
+    own = (await tasks.enqueue("chat", student_id=student_id)).task_id
+    await tasks.enqueue("chat", student_id="ben")
+    async with visit(site.browser, site.link("/cluster")) as operator:
+        page = operator.page
+        await page.get_by_role("search").locator("input").fill(student_id)
+        await page.keyboard.press("Enter")
+        await expect(page.locator(".narrowed b")).to_have_text(student_id)
+        await expect(page.locator("tbody th")).to_have_text([own])
+        await page.get_by_role("link", name=own).click()
+        await page.get_by_role("link", name=student_id).click()
+        await expect(page.locator("tbody th")).to_have_text([own])
+    await tasks.cancel_all(task_filter(task_type="chat"))
+
+
 async def test_a_waiting_flow_names_its_signal_and_its_end(site: Site) -> None:
     flow = await start_waiting_flow(site.client)
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:

@@ -154,10 +154,10 @@ async def test_connect_web_gets_from_every_rpc_what_grpc_gets(doors, call):
 
 @pytest.mark.parametrize("encoding", ENCODINGS)
 async def test_connect_web_carries_values_and_details(doors, call, encoding):
-    request = {"taskType": "grade", "payload": "AP8=", "requestId": encoding}
+    request = {"taskType": "grade", "payload": "AP8=", "studentId": "ana", "requestId": encoding}
     task = (await call(encoding, f"{TASKS}EnqueueTask", request))["answer"]["task"]
     again = (await call(encoding, f"{TASKS}EnqueueTask", request))["answer"]["task"]
-    assert again["taskId"] == task["taskId"]
+    assert (again["taskId"], task["studentId"]) == (task["taskId"], "ana")
     assert (await doors.client.tasks.get(task["taskId"])).task.payload == b"\x00\xff"
     watched = await call(encoding, f"{TASKS}WatchTasks", {"taskId": task["taskId"]})
     assert task["taskId"] in json.dumps(watched["answer"])

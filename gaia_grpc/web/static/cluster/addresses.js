@@ -2,7 +2,7 @@
 import { cell, inCell } from "../cell.js";
 
 // `before` and `after` are ids: the page has the tasks that are next older, or next newer.
-const FIELDS = ["task_type", "claimed_by", "parent", "key", "cause", "before", "after"];
+const FIELDS = ["task_type", "claimed_by", "parent", "key", "student_id", "cause", "before", "after"];
 
 export const taskAddress = (taskId) => inCell(`/cluster/tasks/${encodeURIComponent(taskId)}`);
 

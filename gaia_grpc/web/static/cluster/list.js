@@ -18,7 +18,7 @@ import { ageOf, followList, holderIds, nameOf, stateOf, typeNames } from "./data
  */
 
 const STATES = ["failed", "pending", "scheduled", "claimed", "blocked", "completed", "cancelled"];
-const NARROWING = ["key", "cause", "parent"]; // filters that only a link or the search sets
+const NARROWING = ["key", "student_id", "cause", "parent"]; // filters that only a link or the search sets
 
 const list = signal(/** @type {List | null} */ (null));
 

@@ -1,4 +1,4 @@
-// Finds a task by its id, number or idempotency key, and tasks by their type or by the session that holds them.
+// Finds a task by its id, number or idempotency key, and tasks by their student, their type or the session that holds them.
 import { html } from "../html.js";
 import { cluster as words } from "../words.js";
 import { taskAddress, tasksAddress } from "./addresses.js";
@@ -6,14 +6,22 @@ import { sessions, typeNames } from "./data.js";
 
 const NUMBER = /^(t-)?(\d{1,20})$/i;
 
-// Returns the address of the task with this key, or of the list if several have it; "" if none has.
-function findKey(socket, key) {
+// A refused filter, such as a student for a reader, finds no tasks.
+function findTasks(socket, filter) {
   return new Promise((resolve) => {
-    const end = socket.subscribe({ topic: "tasks", idempotency_key: key }, ({ tasks = [] }) => {
+    const end = socket.subscribe({ topic: "tasks", ...filter }, ({ tasks = [] }) => {
       end();
-      resolve(tasks.length > 1 ? tasksAddress({ key }) : tasks.length ? taskAddress(tasks[0].taskId) : "");
+      resolve(tasks);
     });
   });
+}
+
+// Returns the address of the task with this key, or of a list by this key or student; "" if no task has either.
+async function findKeyOrStudent(socket, text) {
+  const [ofKey, ofStudent] = await Promise.all([{ idempotency_key: text }, { student_id: text }].map((each) => findTasks(socket, each)));
+  // An app may use a student's id as the key of a chat, which the student's list then has too.
+  if (ofStudent.length) return tasksAddress({ student_id: text });
+  return ofKey.length > 1 ? tasksAddress({ key: text }) : ofKey.length ? taskAddress(ofKey[0].taskId) : "";
 }
 
 export function Search({ socket, go }) {
@@ -23,9 +31,9 @@ export function Search({ socket, go }) {
     if (types.includes(text)) return tasksAddress({ task_type: text });
     const session = known.find((each) => [each.name, each.sessionId].includes(text));
     if (session) return tasksAddress({ claimed_by: session.sessionId });
-    // A key may be a number, or a part of a type. It goes first, since the others have a longer form.
+    // A key or a student may be a number, or a part of a type. It goes first, since the others have a longer form.
     const [, prefix, number] = NUMBER.exec(text) ?? [];
-    const ofKey = !prefix && (await findKey(socket, text));
+    const ofKey = !prefix && (await findKeyOrStudent(socket, text));
     if (ofKey) return ofKey;
     if (number) return taskAddress(`t-${number.replace(/^0+/, "").padStart(12, "0")}`);
     const alike = types.filter((type) => type.toLowerCase().includes(text.toLowerCase()));
