@@ -76,7 +76,7 @@ class Calls:
             self._start(self._watch, name, request, metadata)
         elif self.peer.held is not None or (RPCS[name].waits and request.HasField("wait")):
             self._start(self._call, name, request, metadata)
-        elif name in COLLECTED:
+        elif name in COLLECTED or name == "DeleteStudentData":  # it may wait for a backlog
             await asyncio.wait([self._start(self._call, name, request, metadata)], timeout=0.3)
         else:
             await self._call(name, request, metadata)

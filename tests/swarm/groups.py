@@ -27,9 +27,9 @@ GROUPS = {
         features="""RegisterSession Heartbeat DeregisterSession BatchEnqueueTasks ExtendClaim
             WriteOutput CompleteTask BatchCompleteTasks FailTask ReleaseTask CancelTask
             CancelTask+RequeueTask FailTask+RequeueTask BulkUpdateTasks PutTaskPolicy
-            PutTaskPolicy+DeleteTaskPolicy PauseTaskType+ResumeTaskType""",
+            PutTaskPolicy+DeleteTaskPolicy PauseTaskType+ResumeTaskType DeleteStudentData""",
         reads="""GetTask ListTasks GetQueueStats ExplainAssignment ListTaskPolicies GetSession
-            ListSessions ScoreSessions WatchTasks WatchSessions WatchOutput""",
+            ListSessions ScoreSessions WatchTasks WatchSessions WatchOutput ExportStudentData""",
         settings="task. session. request.",
     ),
     "flows": Group(

@@ -17,6 +17,7 @@ class Controls(Names):
                     retry_max_delay=lambda: self.length("longest", 7 * D, 1),
                     claim_timeout=lambda: self.length("timeout", 7 * D, 50),
                     final_error_types=lambda: ["E"],
+                    no_student_data=lambda: True,
                     retention=lambda: self.length("retention", 365 * D, S),
                 ),
             }

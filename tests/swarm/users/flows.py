@@ -31,7 +31,9 @@ class Flows(Names):
             self.draw,
             random.Random(key if self.mostly("same child") else self.draw.random()),
         )
-        task = self.new_task("child", "idempotency_key", "depends_on", "fair_key", "account")
+        left_out = ["idempotency_key", "depends_on", "fair_key", "account"]
+        left_out += ["student_id"] * self.mostly("child inherits its student")
+        task = self.new_task("child", *left_out)
         self.draw = outer
         return {**task, "idempotency_key": key}
 

@@ -34,6 +34,7 @@ class Tasks(Names):
             "depends_on": lambda: self.some(self.task_id, 2),
             "fair_key": lambda: self.pick("fair", ("f", "g", "c1")),
             "account": self.account,
+            "student_id": self.student_id,
             "headers": lambda: [{"key": "trace", "value": self.fresh("h")}],
         }
         fields = self.options(key, **{at: makers[at] for at in makers if at not in names})
@@ -91,6 +92,7 @@ class Tasks(Names):
             "older_than": lambda: self.length("age", 3_660 * D, 1),
             "newer_than": lambda: self.length("age", 3_660 * D, 1),
             "fair_key": lambda: "f",
+            "student_id": self.student_id,
         }
         wanted |= {name: make() for name, make in rare.items() if self.rarely("filter." + name)}
         if action == 2 and self.cancel_ids and self.may("undo"):

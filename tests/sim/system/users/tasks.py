@@ -73,6 +73,31 @@ async def _repeat_requests(user):
 
 
 @scenario
+async def tasks_of_a_student(user):
+    name, client = user.name, user.client
+    tasks, classmate = client.tasks, f"{name}-b"
+    flow = (await tasks.enqueue(name, b"her text", student_id=name)).task
+    kept = (await tasks.enqueue(name, student_id=classmate, delay=3600)).task
+    async with user.session() as session_id:
+        claimed = has(await user.next_task(session_id), task_id=flow.task_id, student_id=name)
+        await tasks.write(claimed, b"an answer", offset=0)
+        await tasks.send_message(flow, "inbox", b"a question")
+        count = user.draw.choice((2, 2, 2, 300))  # so many take several entries
+        children = [new_task(name, idempotency_key=str(at), delay=3600) for at in range(count)]
+        claim = {"claim_token": claimed.claim_token, "session_id": session_id}
+        await user.raw.call("EnqueueChildTasks", task_id=flow.task_id, tasks=children, **claim)
+        await user.pause(2)
+        same(len(await listed(tasks.list(student_id=name))), count + 2)
+        data = await client.classrooms.export_student_data(name)
+        same([each.data for each in data.task_outputs], [b"an answer"])
+        await client.classrooms.delete_student_data(name)
+        same(await listed(tasks.list(student_id=name)), [])
+        await refused(errors.NotFoundError, tasks.complete(claimed, b"too late"))
+    same(await listed(tasks.list(task_type=name), "task_id"), [kept.task_id])
+    await tasks.cancel(kept)
+
+
+@scenario
 async def attempts(user):
     name, tasks, draw = user.name, user.client.tasks, user.draw
     fields = {"affinity": "math", "priority": draw.randint(-9, 9), "max_retries": 7}
