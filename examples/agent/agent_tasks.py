@@ -59,4 +59,5 @@ tutor = Agent("test", tools=[send_mail])  # name your own model here
 
 @app.task("tutor")
 async def run_tutor(prompt: str) -> str:
+    """Its steps store the whole conversation, so enqueue it with `student_id`."""
     return (await tutor.run(prompt, capabilities=[Steps("tutor")])).output

@@ -22,8 +22,8 @@ class Mark(BaseModel):
 
 
 class Summary(BaseModel):
-    points: dict[str, int]
-    unmarked: list[str]
+    points: dict[str, int] = {}
+    unmarked: list[str] = []
 
 
 class Verdict(BaseModel):
@@ -59,17 +59,14 @@ async def grade(essay: Essay) -> Mark:
     return Mark(points=int(points), feedback=feedback)
 
 
-@app.flow("grade-class")
-async def grade_class(essays: list[Essay]) -> Summary:
-    marks = await grade.map("marks", essays)
-    summary = Summary(points={}, unmarked=[])
-    for index, (essay, mark) in enumerate(zip(essays, marks, strict=True)):
-        if isinstance(mark, Mark):
-            summary.points[essay.student] = mark.points
-            await step(f"feedback-{index}", stream_feedback, f"{essay.student}: {mark.feedback}")
-        else:
-            summary.unmarked.append(essay.student)
-    return summary
+@app.flow("give-feedback")
+async def give_feedback(essay: Essay) -> Summary:
+    """A flow has one student, with whom it is deleted. So a class needs one for each essay."""
+    [mark] = await grade.map("mark", [essay])
+    if not isinstance(mark, Mark):
+        return Summary(unmarked=[essay.student])
+    await step("feedback", stream_feedback, f"{essay.student}: {mark.feedback}")
+    return Summary(points={essay.student: mark.points})
 
 
 @app.flow("review-essay")

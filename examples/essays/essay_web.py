@@ -1,11 +1,11 @@
 """The web app. It has no sign-in: add your own before others can reach it."""
 
 import json
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from pathlib import Path
 from typing import Any
 
-from essay_tasks import Essay, Verdict, grade_class, review, verdict
+from essay_tasks import Essay, Summary, Verdict, give_feedback, review, verdict
 from fastapi import FastAPI, HTTPException
 from fastapi.encoders import jsonable_encoder
 from fastapi.responses import FileResponse, StreamingResponse
@@ -23,22 +23,33 @@ def page() -> FileResponse:
 
 @api.post("/classes")
 async def start(essays: list[Essay]) -> dict[str, str]:
-    return {"id": (await grade_class.enqueue(essays, deadline=600)).task_id}
+    handles = [
+        await give_feedback.enqueue(each, student_id=each.student, deadline=600) for each in essays
+    ]
+    return {"id": ",".join(each.task_id for each in handles)}
 
 
-@api.get("/classes/{task_id}")
-def follow(task_id: str) -> StreamingResponse:
-    return events_of(grade_class.handle(task_id))
+@api.get("/classes/{task_ids}")
+def follow(task_ids: str) -> StreamingResponse:
+    return events_of([give_feedback.handle(each) for each in task_ids.split(",")], add_up)
+
+
+def add_up(*summaries: Summary) -> Summary:
+    total = Summary()
+    for each in summaries:
+        total.points |= each.points
+        total.unmarked += each.unmarked
+    return total
 
 
 @api.post("/reviews")
 async def start_review(essay: Essay) -> dict[str, str]:
-    return {"id": (await review.enqueue(essay)).task_id}
+    return {"id": (await review.enqueue(essay, student_id=essay.student)).task_id}
 
 
 @api.get("/reviews/{task_id}")
 def follow_review(task_id: str) -> StreamingResponse:
-    return events_of(review.handle(task_id))
+    return events_of([review.handle(task_id)], lambda mark: mark)
 
 
 @api.post("/reviews/{task_id}/verdict", status_code=204)
@@ -50,14 +61,20 @@ async def decide(task_id: str, answer: Verdict) -> None:
         raise HTTPException(409, "This review is no longer open.") from None
 
 
-def events_of(handle: TaskHandle[Any]) -> StreamingResponse:
-    """Sends the feedback as server-sent events, and then the result."""
+def events_of(handles: list[TaskHandle[Any]], summarize: Callable[..., Any]) -> StreamingResponse:
+    """Sends the feedback of each task as server-sent events, and then a summary of the results."""
 
     async def events() -> AsyncIterator[str]:
+        shown, results = "", []
         try:
-            async for chunk in handle.output():
-                yield f"data: {json.dumps({'text': chunk.text, 'restarted': chunk.restarted})}\n\n"
-            yield f"event: summary\ndata: {json.dumps(jsonable_encoder(await handle.result()))}\n\n"
+            for handle in handles:
+                earlier = shown
+                async for chunk in handle.output():
+                    shown = (earlier if chunk.restarted else shown) + chunk.text
+                    text = shown if chunk.restarted else chunk.text
+                    yield f"data: {json.dumps({'text': text, 'restarted': chunk.restarted})}\n\n"
+                results.append(await handle.result())
+            yield f"event: summary\ndata: {json.dumps(jsonable_encoder(summarize(*results)))}\n\n"
         except GaiaError:
             yield "event: error\ndata: \n\n"
 

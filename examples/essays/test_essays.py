@@ -4,16 +4,16 @@ import asyncio
 
 import essay_tasks
 import pytest
-from essay_tasks import Essay, Summary, Verdict, grade, grade_class, review, verdict
+from essay_tasks import Essay, Summary, Verdict, give_feedback, grade, review, verdict
 
 ESSAY = Essay(student="s1", text="Ice floats because it is light.")
 
 
-def test_an_empty_essay_does_not_fail_its_class():
-    store = {}
-    summary = asyncio.run(grade_class.local([ESSAY, Essay(student="s2", text="")], store))
-    assert summary == Summary(points={"s1": 6}, unmarked=["s2"])
+def test_an_essay_gets_feedback_unless_it_is_empty():
+    store, empty = {}, Essay(student="s2", text="")
+    assert asyncio.run(give_feedback.local(ESSAY, store)) == Summary(points={"s1": 6})
     assert store["output"].startswith("s1: You give a reason.")
+    assert asyncio.run(give_feedback.local(empty)) == Summary(unmarked=["s2"])
 
 
 def test_only_an_approved_draft_counts():

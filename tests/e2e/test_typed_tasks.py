@@ -136,6 +136,10 @@ def test_the_examples_web_app_needs_only_the_role_caller(gaia_cluster, tmp_path)
         web = start(stack, "site", rights, *words, f"--port={port}", stderr=subprocess.PIPE)
         assert any(b"Uvicorn running" in line for line in web.stderr)
         assert approve_a_review(port) == {"points": 3, "feedback": "Say why that is so."}
+    forget = ["classrooms", "forget-student", "s1", "--yes", "--no-compact"]
+    variables = {"GAIA_CLUSTER": cluster.addresses[0], "GAIA_CREDENTIALS": cluster.credentials}
+    said = subprocess.check_output([gaia_program(), *forget], env=os.environ | variables, text=True)
+    assert "3 tasks" in said  # with exit code 0: no task of the example lacks its student
 
 
 def test_the_agent_recipe_repeats_no_finished_call():
@@ -150,6 +154,7 @@ def test_one_command_starts_the_example():
     port, fetch = free_port(), build_opener(ProxyHandler({})).open
     command = [sys.executable, ROOT / "examples/essays/start.py", str(port)]
     url, essays = f"http://127.0.0.1:{port}/classes", [{"student": "s1", "text": "Ice is cold."}]
+    essays += [{"student": "s2", "text": ""}, {"student": "s3", "text": "It is, because."}]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as example:
         try:
             assert any("Uvicorn running" in line for line in example.stderr)
@@ -162,6 +167,9 @@ def test_one_command_starts_the_example():
         finally:
             example.terminate()
             errors = example.stderr.read()
-    assert "".join(each["text"] for each in chunks) == "s1: Say why that is so. \n"
-    assert (summary, example.returncode) == ({"points": {"s1": 3}, "unmarked": []}, 0), errors
+    assert "".join(each["text"] for each in chunks) == (
+        "s1: Say why that is so. \ns3: You give a reason. Well done! \n"
+    )
+    assert summary == {"points": {"s1": 3, "s3": 3}, "unmarked": ["s2"]}
+    assert example.returncode == 0, errors
     assert mark == {"points": 3, "feedback": "Say why that is so."}
