@@ -10,7 +10,7 @@ import { OPEN, timeOf, useAct } from "./data.js";
 import { dayOfDeletion } from "./expiry.js";
 import { Bar, Frame, Refusal } from "./frame.js";
 
-/** @import { BodyProps, PageProps, QuestionSet, Refused, ScoreCell, ScoreRow, Scores, Socket } from "./types.js" */
+/** @import { BodyProps, PageProps, QuestionSet, Refused, ScoreCell, ScoreRow, Scores } from "./types.js" */
 
 const REFRESH_MS = 30_000;
 const SETS_A_PAGE = 7; // as many as fit across a sheet of paper
@@ -20,11 +20,10 @@ export const Page = ({ parts: [classroomId], ...others }) =>
   html`<${Frame} Body=${Results} classroomId=${classroomId} ...${others} />`;
 
 /**
- * Reads the table now, and again while the page is visible.
- * @param {Socket} socket
- * @param {string} classroomId
+ * Reads the table now, after a break or a change of the class, and again while the page is visible.
+ * @param {BodyProps} props
  */
-function useScores(socket, classroomId) {
+function useScores({ socket, classroomId, found, state: connection }) {
   const [state, setState] = useState(/** @type {{ scores?: Scores, refusal?: Refused }} */ ({}));
   useEffect(() => {
     const read = () =>
@@ -40,7 +39,7 @@ function useScores(socket, classroomId) {
       clearInterval(timer);
       document.removeEventListener("visibilitychange", refresh);
     };
-  }, []);
+  }, [connection.value.live, found.classroom?.studentIds?.join()]);
   return state;
 }
 
@@ -48,7 +47,7 @@ function useScores(socket, classroomId) {
 function Results(props) {
   const { socket, classroomId, className } = props;
   const action = useAct(socket, classroomId);
-  const { scores, refusal } = useScores(socket, classroomId);
+  const { scores, refusal } = useScores(props);
   const sets = scores?.sets ?? [];
   const students = [...(scores?.students ?? [])].sort((a, b) =>
     byName(fullNameOf(a.student_id), fullNameOf(b.student_id)),
