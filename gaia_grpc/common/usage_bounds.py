@@ -13,6 +13,8 @@ LONGEST_PAUSE_MS: Final = 3_600_000
 MOST_REASON_CHARACTERS: Final = 256
 MOST_HOLD_CHARACTERS: Final = 1_024
 MOST_BUDGETS: Final = 10_000
+MOST_PAID_TYPES: Final = 16
+"""Task types that a budget tells from free ones. With so many, it takes every type for paid."""
 MOST_CAP_MICROS: Final = 1_000_000_000 * MICROS
 SHORTEST_PERIOD_MS: Final = 1_000
 LONGEST_PERIOD_MS: Final = 3_660 * 86_400_000

@@ -3,7 +3,7 @@
 import json
 
 from gaia_grpc.cli.output import money_text
-from gaia_grpc.client import Usage, connect_blocking
+from gaia_grpc.client import connect_blocking
 
 
 def test_a_limit_keeps_the_bounds_that_are_not_given(gaia):
@@ -35,14 +35,9 @@ def test_a_budget_keeps_its_period_unless_it_is_given(gaia):
     assert gaia("budgets", "remove", "oak")[:2] == (0, "oak has no budget now\n")
 
 
-def test_a_new_budget_names_a_worker_that_it_can_not_stop(gaia, cluster3):
+def test_the_sdk_corrects_what_was_spent(cluster3):
     with connect_blocking(cluster3.addresses) as client:
-        for name, cost in (("paid", 0.1), ("unpriced", 0)):
-            session = client.sessions.register(name, limit="model", estimate=Usage(9, 9, cost))
-            note = gaia("budgets", "set", "ash", "1")[2]
-            client.sessions.deregister(session.session.session_id)
-            assert (f"no budget stops the worker {name}" in note) == (not cost)
-        client.limits.delete("model")
+        client.budgets.put("ash", cap=1)
         assert client.budgets.correct("ash", 0.25).budget.status.spent_micros == 250_000
         client.budgets.delete("ash")
 

@@ -101,6 +101,7 @@ async def test_each_answer_gets_one_proposal_while_a_worker_and_the_leader_are_k
         "1",
     )
     other = ("--model", "openai:small", "--base-url", f"{url}/v1", "--concurrency", "1")
+    other += ("--price", "0,0")
     async with Cluster(3) as cluster, cluster.client(timeout=PATIENCE_S) as client:
         await client.questions.put("5b", "q", TOPICS[0].question, [TOPICS[0].reference])
         async with worker_process(cluster, *claude):

@@ -289,8 +289,8 @@ async def test_a_spent_budget_stops_the_next_step_and_a_requeue_continues_there(
     assert (task.state, rig.calls) == (task_pb2.TASK_STATE_COMPLETED, Counter("abcd"))
 
 
-@pytest.mark.parametrize(("estimate", "paid"), [(None, 5), (Usage(cost=0.01), 2)])
-async def test_only_an_estimate_stops_the_first_paid_step_of_an_attempt(rig, estimate, paid):
+@pytest.mark.parametrize("estimate", [None, Usage(cost=0.01)])
+async def test_a_spent_budget_stops_the_first_step_of_later_tasks(rig, estimate):
     @rig.app.task("agent")
     async def agent(_: None) -> None:
         for name in "abc":
@@ -300,7 +300,7 @@ async def test_only_an_estimate_stops_the_first_paid_step_of_an_attempt(rig, est
     async with rig.worker(estimate=estimate):
         for _ in range(4):
             assert (await rig.run(agent, None, account="north")).last_error_type == "BudgetSpent"
-    assert rig.calls.total() == paid
+    assert rig.calls.total() == 2
 
 
 @pytest.mark.parametrize(("names_child", "result"), [(True, b'"fallback"'), (False, b'"best"')])

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from decimal import Decimal, InvalidOperation
 from typing import Annotated
 
 import typer
-from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.ask import ask, ask_all
@@ -19,13 +17,11 @@ from gaia_grpc.cli.output import (
     money_text,
     print_cut_off,
     print_json,
-    print_note,
     print_table,
-    printable,
     time_text,
 )
 from gaia_grpc.common.usage_bounds import MICROS, MOST_BUDGETS, MOST_CAP_MICROS
-from gaia_grpc.errors import ConfigError, GaiaError
+from gaia_grpc.errors import ConfigError
 
 app = typer.Typer(
     help="Cap what the tasks of an account may cost.", cls=ListByDefault, rich_markup_mode=None
@@ -79,7 +75,6 @@ def set_budget(
     request = task_pb2.PutBudgetRequest(budget=budget)
     put = ask(cluster, lambda peer: peer.tasks.PutBudget, request).budget
     _show(put, json_output=json_output)
-    _tell_of_free_models(cluster)
 
 
 @app.command("correct")
@@ -118,22 +113,6 @@ def _show(budget: task_pb2.Budget, *, json_output: bool) -> None:
         print_json(budget)
     else:
         print_table(COLUMNS, [_cells(budget)], "")
-
-
-def _tell_of_free_models(cluster: str) -> None:
-    """Notes running workers that seem to call a provider, and that no budget can stop."""
-    request = session_pb2.ListSessionsRequest(health=session_pb2.HEALTH_HEALTHY)
-    with suppress(GaiaError):  # the budget is set
-        found = ask_all(
-            cluster, lambda peer: peer.sessions.ListSessions, request, "sessions", MAX_SESSIONS
-        )
-        free = [each for each in found.sessions if each.limit and not each.estimate.cost_micros]
-        if free:
-            more = f" and {len(free) - 1} more" if free[1:] else ""
-            print_note(
-                f"note: no budget stops the worker {printable(free[0].name)}{more}, whose estimate "
-                "has no cost; a paid model needs --price"
-            )
 
 
 def _micros(name: str, text: str) -> int:

@@ -85,16 +85,18 @@ def estimate(text: str | None) -> Usage | None:
 
 
 def budget_note(grader: ModelGrader, price: str | None, estimate: Usage | None) -> str:
-    """Returns why a budget would not hold with these options; else nothing."""
+    """Returns why a budget may be exceeded with these options; else nothing.
+
+    Raises:
+        ConfigError: there is no price, so no budget could stop the grader.
+    """
     if price is None:
-        return (
-            "without --price all calls count as free, so no budget stops this worker; "
-            "--price 0,0 says that they are"
+        raise ConfigError(
+            "a grader needs --price, such as 1.00,5.00, or no budget can stop it; write 0,0 for a "
+            "free model"
         )
     if estimate is None or estimate.cost >= grader.estimate.cost:
         return ""
-    if not estimate.cost:
-        return "--estimate has no cost, so no budget stops this worker"
     return (
         f"a call can cost {grader.estimate.cost:g}, more than --estimate says, so a budget may be "
         "exceeded"

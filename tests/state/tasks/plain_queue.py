@@ -63,6 +63,7 @@ class PlainBudget:
     period_ms: int
     start_ms: int
     spent: int = 0
+    paid_types: frozenset[str] = frozenset()
 
 
 @dataclass
@@ -212,6 +213,7 @@ class PlainQueue:
         budget = self.budgets.get(account)
         while budget and budget.period_ms and budget.start_ms + budget.period_ms <= self.now_ms:
             budget.start_ms, budget.spent = budget.start_ms + budget.period_ms, 0
+            budget.paid_types = frozenset()
         return budget
 
     def reserved(self, account: str) -> int:
@@ -246,6 +248,8 @@ class PlainQueue:
         """Books a claim that begins."""
         budget, cost = self.budget(task.account), session.estimate[2]
         task.over_budget = bool(budget and cost and budget.spent + cost > budget.cap)
+        if budget and not cost and task.task_type in budget.paid_types:
+            task.over_budget = budget.spent >= budget.cap
         if session.limit:
             limit = self.limits[session.limit]
             if limit.since_pause is not None:
@@ -261,6 +265,8 @@ class PlainQueue:
         task.used = (task.used[0] + used[0], task.used[1] + used[1], task.used[2] + used[2])
         if budget := self.budget(task.account):
             budget.spent += used[2]
+            if used[2] and not session.estimate[2]:
+                budget.paid_types |= {task.task_type}
             self.unserved.add(task.account)
         if session.limit:
             limit = self.limits[session.limit]

@@ -1668,6 +1668,7 @@ class BudgetRecord(_message.Message):
     START_MS_FIELD_NUMBER: _builtins.int
     SPENT_MICROS_FIELD_NUMBER: _builtins.int
     REFUSED_CLAIMS_FIELD_NUMBER: _builtins.int
+    PAID_TYPES_FIELD_NUMBER: _builtins.int
     account: _builtins.str
     """The account."""
     cap_micros: _builtins.int
@@ -1680,6 +1681,10 @@ class BudgetRecord(_message.Message):
     """Cost of the attempts that have ended."""
     refused_claims: _builtins.int
     """Claims that were over the budget."""
+    @_builtins.property
+    def paid_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Task types for which a session whose estimate has no cost has reported one, oldest first."""
+
     def __init__(
         self,
         *,
@@ -1689,10 +1694,11 @@ class BudgetRecord(_message.Message):
         start_ms: _builtins.int = ...,
         spent_micros: _builtins.int = ...,
         refused_claims: _builtins.int = ...,
+        paid_types: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "cap_micros", b"cap_micros", "period_ms", b"period_ms", "refused_claims", b"refused_claims", "spent_micros", b"spent_micros", "start_ms", b"start_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "cap_micros", b"cap_micros", "paid_types", b"paid_types", "period_ms", b"period_ms", "refused_claims", b"refused_claims", "spent_micros", b"spent_micros", "start_ms", b"start_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -167,6 +167,8 @@ def limits():
     log.fail(task, usage=USAGE | {"cost_micros": 30})
     log.advance(5_000)
     log.do(correct_budget={"account": "oak", "spent_micros": 1})
+    log.do(enqueue_tasks={"tasks": [{"task_type": "b", "account": "oak"}]})
+    log.fail(_take(log, _worker(log, "without-estimate"), "b"), usage=USAGE, permanent=True)
     log.do(deregister_session={"session_id": session})
     log.do(delete_limit={"name": "model"})
     log.do(delete_budget={"account": "oak"})
