@@ -56,6 +56,31 @@ UNPROTECTED_LABELS = """["title", "aria-label", "placeholder"].flatMap((attribut
             .map((copy) => [each.getAttribute(attribute), copy.textContent.trim()]))
         .filter(([label, text]) => text.length > 2 && ` ${label}`.endsWith(` ${text}`))
         .map(([label]) => label))"""
+LOST_FOCUS = "The keyboard's focus is lost"
+# After each change of a page, the focus must be on something visible and enabled, unless the user
+# has put it away. The check runs when the page's own observers have seen the change.
+WATCH_FOCUS = """addEventListener("DOMContentLoaded", () => {
+    if (!document.documentElement.hasAttribute("data-languages")) return;
+    let held = null;
+    const { body } = document;
+    const hold = () => (held = document.activeElement === body ? null : document.activeElement);
+    const drop = () => (held = null);
+    for (const type of ["focusin", "click"]) addEventListener(type, hold, true);
+    addEventListener("mousedown", drop, true);
+    addEventListener("keydown", ({ key }) => key === "Tab" && drop(), true);
+    const { blur } = HTMLElement.prototype;
+    HTMLElement.prototype.blur = function () { drop(); blur.call(this); };
+    const check = () => {
+        if (observer.takeRecords().length) return queueMicrotask(check);
+        const now = document.activeElement;
+        const isOff = now === body || now.matches(":disabled, [inert], [inert] *");
+        if (!held || (!isOff && now.getClientRects().length) || !body.innerText.trim()) return;
+        console.info(`LOST_FOCUS at ${location.pathname}: ${held.outerHTML.slice(0, 200)}`);
+        drop();
+    };
+    const observer = new MutationObserver(() => queueMicrotask(check));
+    observer.observe(body, { subtree: true, childList: true, attributes: true });
+})""".replace("LOST_FOCUS", LOST_FOCUS)
 
 
 def find_chromium(*, full: bool = False) -> str:
@@ -118,9 +143,13 @@ async def visit(
     teacher: str = "",
     **options: object,
 ) -> AsyncIterator[Visitor]:
-    """Yields a person's browser at a link; checks in the end that nothing went wrong in it."""
+    """Yields a person's browser at a link; checks in the end that nothing went wrong in it, and
+    that none of its pages has lost the keyboard's focus."""
     options.setdefault("viewport", {"width": 1440, "height": 900})
     context = await browser.new_context(**options)
+    logged: list[str] = []
+    context.on("console", lambda message: logged.append(message.text))
+    await context.add_init_script(WATCH_FOCUS)
     if teacher:
         item = f"'gaia.me', {json.dumps(json.dumps(teacher))}"
         await context.add_init_script(
@@ -130,6 +159,8 @@ async def visit(
     await visitor.page.goto(link)
     yield visitor
     assert visitor.errors == [], visitor.errors
+    lost = [each for each in logged if each.startswith(LOST_FOCUS)]
+    assert not lost, lost
     assert visitor.hosts == {"127.0.0.1"}, visitor.hosts
     await context.close()
 

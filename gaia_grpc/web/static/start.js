@@ -1,4 +1,6 @@
-// What all pages need at their start: the language, and the removal of the message in their HTML.
+// What all pages need at their start: the language, the focus, and the removal of the message in their HTML.
+
+import { keepFocus } from "./focus.js";
 
 /** The server lists the files that it has, so an added language needs no new bundle. */
 const available = document.documentElement.getAttribute("data-languages")?.split(" ") ?? [];
@@ -16,6 +18,7 @@ export function start(render) {
   const message = document.getElementById("starting");
   message?.remove();
   document.documentElement.lang = language;
+  keepFocus();
   try {
     render();
   } catch (error) {

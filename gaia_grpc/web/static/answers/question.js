@@ -1,6 +1,7 @@
 // One question: what is open, what is marked, and the keys.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { options } from "../board/data.js";
+import { isFocusFree } from "../focus.js";
 import { html } from "../html.js";
 import { answers as words, board, common } from "../words.js";
 import { Card, hasProposal, kindOf, meantBy, UsualHint } from "./card.js";
@@ -87,7 +88,7 @@ function useKeys(act) {
       const { target, key, repeat } = event;
       if (event.ctrlKey || event.metaKey || event.altKey || target.closest("input, textarea, select, dialog")) return;
       // Arrows scroll the page unless the focus is among the cards. A key that is held marks only one.
-      const isMeant = STEPS[key] ? target === document.body || target.closest(".to-mark") : options.value.keys && !repeat;
+      const isMeant = STEPS[key] ? isFocusFree() || target.closest(".to-mark") : options.value.keys && !repeat;
       if (isMeant && newest.current(key, target)) event.preventDefault();
     };
     addEventListener("keydown", press);

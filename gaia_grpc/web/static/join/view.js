@@ -65,16 +65,13 @@ export function show(next) {
 
 /** Draws the screen anew, after any change. */
 export function draw() {
-  const focused = document.activeElement;
   render(screen(), document.body);
   const before = heading;
   heading = document.querySelector("h1");
-  // A screen reader goes on at a new heading, and must not be left on a button that has gone.
+  // A screen reader goes on at a new heading.
   if (before && heading !== before) {
     scrollTo(0, 0);
     /** @type {HTMLElement | null} */ (heading)?.focus({ preventScroll: true });
-  } else if (focused && !focused.isConnected) {
-    /** @type {HTMLElement | null} */ (document.querySelector(".outcome"))?.focus();
   }
   const told = document.getElementById("refusal")?.textContent ?? "";
   if (told && told !== refusal)
