@@ -15,6 +15,7 @@ from gaia_grpc.state.base.calendar import RESTORE, UPGRADE
 from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.commands import (
     CALENDAR_LEVEL,
+    CLEANING_LEVEL,
     FEATURE_LEVEL,
     FIRST_LEVEL,
     MEMORY_LEVEL,
@@ -30,6 +31,7 @@ from gaia_grpc.state.base.settings import (
 )
 from gaia_grpc.state.base.snapshot import Part
 
+FORMER_IDS_KEPT = 20
 TIMERS_PER_ADVANCE = 500
 """Bounds the work of one apply. The other due timers fire with the next AdvanceTime."""
 
@@ -102,6 +104,9 @@ class ClusterTable:
                 f"this is the state of the cluster {context.cluster_id}, "
                 f"not of {body.source_cluster_id}",
             )
+        if context.feature_level >= CLEANING_LEVEL:
+            former = (*context.former_cluster_ids, context.cluster_id)
+            context.former_cluster_ids = former[-FORMER_IDS_KEPT:]
         context.cluster_id = body.cluster_id
         # Peers that don't know this command stop here. The level keeps such peers from joining.
         context.feature_level = max(context.feature_level, RESTORE_LEVEL)

@@ -248,6 +248,11 @@ class Incoming:
             raise
 
     @property
+    def open_name(self) -> str:
+        """The name of its file; empty once it is closed."""
+        return self._name if self._open else ""
+
+    @property
     def stored_size_bytes(self) -> int:
         return self._blocks.size_bytes
 

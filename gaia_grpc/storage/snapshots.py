@@ -160,12 +160,19 @@ class FileSnapshotStore:
     # --- giving space back -----------------------------------------------------------------------
 
     def drop_older(self, meta: SnapshotMeta) -> None:
-        """See `SnapshotStore.drop_older`; also removes finished transfers that came too late."""
+        """See `SnapshotStore.drop_older`; also removes transfers that came too late or broke off.
+
+        Nothing would continue those, and they may hold data that was deleted since.
+        """
         self._drop(lambda each: each.index < meta.index)
         with self._lock, self._guard.during("removing a snapshot"):
             for late in [each for each in self._finished if each.index <= meta.index]:
                 self._finished.pop(late)
-                self._remove([_incoming_name(late)])
+            # A transfer that is still open keeps its file, which it may yet finish.
+            in_use = self._incoming.open_name if self._incoming else ""
+            last = _incoming_name(meta)
+            names = filter(_is_incoming, self._files.names())
+            self._remove([name for name in names if name <= last and name != in_use])
 
     def drop_newer(self, meta: SnapshotMeta | None) -> None:
         """Removes snapshots that were never installed, at the start. With None, all are removed."""

@@ -59,7 +59,7 @@ DEPENDENT = {
 """These have a few small records for each record of another section."""
 SINGLE = (
     "alert_counters answer_counters deletions dropped_lessons lock_counters own_ids request_sweeps "
-    "session_counters task_age task_counters wait_counters"
+    "session_counters task_age task_counters wait_counters cleaning"
 )
 IN_FLIGHT = "piece"
 """Bounded by what one leader accepts at a time."""

@@ -18,7 +18,6 @@ from gaia_grpc.node.snapshots.pacing import (
     Pacing,
 )
 from gaia_grpc.node.snapshots.taking import Snapshots
-from gaia_grpc.state.machine import StateMachine
 from tests.node.test_snapshots import enqueue_some, snapshotting
 from tests.support.local_cluster import running, until
 from tests.support.patience import PATIENCE_S
@@ -96,9 +95,6 @@ async def test_a_peer_paces_its_snapshot_by_the_growth_of_its_log(tmp_path, monk
         monkeypatch.setattr(pacing, "QUICK_MS", 1)
         await enqueue_some(cluster, leader, 5)
         await until(lambda: set(pauses.values()) == {GENTLE_PAUSE_S})
-        # Text about a deleted student must not wait for a slow snapshot.
-        monkeypatch.setattr(StateMachine, "late_text_index", 100)
-        await until(lambda: set(pauses.values()) == {HURRIED_PAUSE_S})
         is_held = False
         await until(lambda: cluster.drivers[leader].status().snapshot_index)
 
@@ -171,32 +167,3 @@ async def test_the_growth_towards_either_limit_of_the_log_hurries_a_snapshot(tmp
         for _ in range(20):
             await cluster.write()
         assert await time_until(lambda: driver.status().snapshot_index) < 0.5
-
-
-@pytest.mark.usefixtures("slow_records")
-@pytest.mark.parametrize("is_taking_one", [False, True])
-@in_virtual_time
-async def test_text_about_a_deleted_student_gets_a_snapshot_after_a_second(
-    tmp_path, monkeypatch, is_taking_one
-):
-    async with virtual_cluster(tmp_path, 1, snapshot_every_entries=40) as cluster:
-        status = cluster.drivers["n1"].status
-        for _ in range(40 * is_taking_one):
-            await cluster.write()
-        await pass_time(0.2)
-        index = (await cluster.write()).index
-        monkeypatch.setattr(StateMachine, "late_text_index", index)
-        assert 0.8 < await time_until(lambda: status().snapshot_index >= index) < 1.5
-
-
-@in_virtual_time
-async def test_more_such_text_waits_for_a_pause_but_not_after_a_quiet_time(tmp_path, monkeypatch):
-    monkeypatch.setattr("gaia_grpc.node.snapshots.taking._LATE_TEXT_PAUSE_MS", 3_000)
-    async with virtual_cluster(tmp_path, 1) as cluster:
-        status = cluster.drivers["n1"].status
-        for quiet_s, after_s in ((0, 1), (0, 3), (4, 1)):
-            await pass_time(quiet_s)
-            index = (await cluster.write()).index
-            monkeypatch.setattr(StateMachine, "late_text_index", index)
-            waited_s = await time_until(lambda at=index: status().snapshot_index >= at)
-            assert waited_s == pytest.approx(after_s, abs=0.3)

@@ -146,12 +146,12 @@ async def test_resources_are_measured_again_after_each_failure(tmp_path, monkeyp
 
 
 def test_the_files_are_cleaned_once_after_each_deletion():
-    writer = Mock()
-    compactor, counts = Compactor(SimpleNamespace(writer=writer), None, 1), []
-    for deletion_index in (0, 7, 7, 9, 7, 9):
+    writer, core = Mock(), Mock(first_index=10)
+    compactor, counts = Compactor(SimpleNamespace(writer=writer, core=core), None, 1), []
+    for deletion_index in (0, 7, 7, 9, 7, 9, 10):
         compactor.clean(deletion_index)
         counts.append(writer.clean.call_count)
-    assert counts == [0, 1, 1, 2, 2, 2]
+    assert counts == [0, 1, 1, 2, 2, 2, 2]
 
 
 def test_a_leader_that_kept_its_office_through_one_stall_tries_to_hand_over_in_the_next():

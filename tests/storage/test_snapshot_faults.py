@@ -351,6 +351,18 @@ def test_b24_a_transfer_whose_sync_failed_begins_anew(code: int, error: type[Sto
     assert next_process.incoming(meta(12), 500, bytes(32)).stored_size_bytes == 0
 
 
+def test_a_transfer_that_broke_off_goes_once_a_snapshot_is_beyond_it(tmp_path: Path) -> None:
+    store = FileSnapshotStore(SystemFiles(tmp_path))
+    incoming = store.incoming(meta(6), 500, bytes(32))
+    store.drop_older(meta(7))
+    assert len(os.listdir(tmp_path)) == 1  # it is still open
+    incoming.close()
+    store.drop_older(meta(5))
+    assert len(os.listdir(tmp_path)) == 1
+    FileSnapshotStore(SystemFiles(tmp_path)).drop_older(meta(6))
+    assert os.listdir(tmp_path) == []
+
+
 def exhaust(write: Callable[[], object]) -> None:
     """Calls `write` until it raises."""
     while True:

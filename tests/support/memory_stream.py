@@ -14,6 +14,7 @@ from random import Random
 
 from gaia_grpc.errors import NotFoundError, StorageFullError, UnavailableError
 from gaia_grpc.node.api import SnapshotSummary
+from gaia_grpc.node.snapshots.taking import SnapshotOutdatedError
 from gaia_grpc.node.stream.api import RefusedError, StreamEnds, StreamEntry
 
 MAX_ENTRY_BYTES = 8 << 20
@@ -39,6 +40,7 @@ class StreamServers:
     snapshots: dict[int, tuple[SnapshotSummary, bytes]] = field(default_factory=dict)
     snapshot_writes: list[int] = field(default_factory=list)
     """The index of each stored snapshot in their order, with 0 for filler."""
+    fence_index: int = 0
     has_room: bool = True
     """Whether filler fits beside the snapshots."""
     clients: list[MemoryStream] = field(default_factory=list)
@@ -192,8 +194,16 @@ class MemoryStream:
 
     async def store_snapshot(self, summary: SnapshotSummary, path: Path) -> None:
         self._check()
+        if summary.index < max(self.servers.snapshots, default=0):
+            return
+        if summary.index < self.servers.fence_index:
+            raise SnapshotOutdatedError("fenced")
         self.servers.snapshot_writes.append(summary.index)
         self.servers.snapshots = {summary.index: (summary, path.read_bytes())}  # noqa: ASYNC240
+
+    async def fence_snapshots(self, index: int) -> None:
+        self._check()
+        self.servers.fence_index = max(self.servers.fence_index, index)
 
     async def fill_snapshots(self, size_bytes: int) -> None:
         self._check()
@@ -208,6 +218,7 @@ class MemoryStream:
         path.write_bytes(self.servers.snapshots[summary.index][1])  # noqa: ASYNC240
 
     async def replace(self, summary: SnapshotSummary, path: Path, entry: bytes) -> None:
+        self.servers.snapshots, self.servers.fence_index = {}, 0
         await self.store_snapshot(summary, path)
         self.servers.entries, self.servers.first = [], summary.index + 1
         self.servers.put(entry, "")

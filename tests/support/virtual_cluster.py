@@ -62,14 +62,14 @@ class LoopWriter:
         self._storage = storage
         self._on_persisted = on_persisted
         self._on_full = on_full
-        self._queue: asyncio.Queue[WriteBatch | EntryId] = asyncio.Queue()
+        self._queue: asyncio.Queue[WriteBatch | EntryId | None] = asyncio.Queue()
         self.submit = self.compact = self._queue.put_nowait
 
     def start(self) -> None:
         self._serving = asyncio.create_task(self._serve())
 
     def clean(self) -> None:
-        """Leaves the files as they are."""
+        self._queue.put_nowait(None)
 
     async def stop(self, timeout_s: float) -> bool:
         self._serving.cancel()
@@ -85,6 +85,10 @@ class LoopWriter:
             for each in items:
                 if isinstance(each, EntryId):
                     self._storage.compact(each)
+            if None in items:
+                self._storage.clean()
+                while self._storage.needs_maintenance:
+                    self._storage.maintain()
 
     async def _write(self, batches: list[WriteBatch]) -> None:
         now_s, disk, was_full = asyncio.get_running_loop().time, self._disk, False

@@ -2,6 +2,7 @@
 
 taking.py       takes snapshots and shortens the log
 rota.py         lets the peers take them in turn
+cleaning.py     decides when deleted data needs one
 pacing.py       decides when a snapshot hurries
 compacting.py   shortens the log, but not for followers that still need it
 transfer.py     sends and receives snapshot files

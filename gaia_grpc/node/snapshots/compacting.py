@@ -39,7 +39,7 @@ class Compactor:
     def clean(self, deletion_index: int) -> None:
         """Cleans the files once the log no longer holds deleted data. This is also done once after
         each start, as the last process may have ended in the middle of it."""
-        if deletion_index > self._cleaned_index:
+        if self._cleaned_index < deletion_index < self._engine.core.first_index:
             self._cleaned_index = deletion_index
             self._engine.writer.clean()
 

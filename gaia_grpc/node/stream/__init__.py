@@ -10,7 +10,7 @@ replica_time.py      log time
 upkeep.py            enters the cell, announces this replica, takes snapshots
 presence.py          the other replicas
 stored_snapshots.py  snapshots beside the stream
-erasure.py           removes deleted students from the servers' files
+erasure.py           removes deleted data from the servers' files
 damage.py            finds out whether the servers lost entries
 patience.py          waits for servers that start
 opening.py           chooses the stream that --engine names

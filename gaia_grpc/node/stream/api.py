@@ -143,8 +143,14 @@ class LogStream(Protocol):
         """Stores a snapshot file as it is, then deletes all older snapshots.
 
         The file has the format of `storage/snapshot_file.py`. `summary` describes its content, so
-        size and digest are not those of the file. Raises `StorageFullError` if there is no room.
+        size and digest are not those of the file. Raises `StorageFullError` if there is no room,
+        and `SnapshotOutdatedError` for a snapshot from before a fence. Stores nothing if there is
+        a newer snapshot.
         """
+        ...
+
+    async def fence_snapshots(self, index: int) -> None:
+        """From now on, the servers take no part of a snapshot from before `index`."""
         ...
 
     async def fill_snapshots(self, size_bytes: int) -> None:

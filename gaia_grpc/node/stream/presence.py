@@ -17,6 +17,7 @@ from google.protobuf.message import DecodeError
 from gaia_grpc.common.levels import SERVED_LEVEL
 from gaia_grpc.node.api import MemberStatus
 from gaia_grpc.node.members.membership import level_refusal
+from gaia_grpc.node.snapshots.rota import place_of
 
 EVERY_S = 1.0
 LIVING_S = 3.5
@@ -82,6 +83,10 @@ class Presence:
     def rank(self) -> int:
         """Returns how many living replicas come before this one by their name."""
         return sum(name < self.own.node_id for name in self._living())
+
+    def place(self) -> float | None:
+        """Returns this replica's place among the living ones; see `rota.place_of`."""
+        return place_of(self.own.node_id, {self.own.node_id, *self._living()})
 
     def clock_leads_ms(self) -> list[int]:
         """Returns by how much the wall clock of each living replica was ahead of this one's."""

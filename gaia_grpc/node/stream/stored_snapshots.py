@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import fcntl
+import os
 import shutil
 import tempfile
 from collections.abc import Callable
+from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
 
@@ -25,6 +28,8 @@ from gaia_grpc.storage.snapshots import FileSnapshotStore, complete_name
 from gaia_grpc.storage.spare_files import SpareFiles
 
 _LOADING = "making-loaded.tmp"
+_TEMPORARY = "gaia-stream-"
+"""Begins the name of a temporary folder, which its peer has locked as long as it lives."""
 
 
 class SnapshotFolder:
@@ -32,13 +37,18 @@ class SnapshotFolder:
 
     def __init__(self, config: PeerConfig) -> None:
         """Raises `StartupError`."""
+        self._lock = ExitStack()
         try:
+            _remove_leftovers()
             if config.data_dir:
                 self.path = Path(config.data_dir) / "stream"
                 shutil.rmtree(self.path, ignore_errors=True)
                 self.path.mkdir(mode=0o700, parents=True)
             else:
-                self.path = Path(tempfile.mkdtemp(prefix="gaia-"))
+                # Locked before it gets its name, or a peer that starts now would delete it.
+                made = Path(tempfile.mkdtemp(prefix="gaia-"))
+                _lock_folder(made, self._lock)
+                self.path = made.rename(made.with_name(made.name.replace("gaia-", _TEMPORARY, 1)))
             self.store = FileSnapshotStore(SpareFiles(self.path))
         except OSError as error:
             place = config.data_dir or tempfile.gettempdir()
@@ -58,6 +68,23 @@ class SnapshotFolder:
     def remove(self) -> None:
         """Deletes the folder."""
         shutil.rmtree(self.path, ignore_errors=True)
+        self._lock.close()
+
+
+def _lock_folder(path: Path, until: ExitStack) -> None:
+    """Raises `OSError`, also if somebody else has the lock."""
+    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
+    until.callback(os.close, descriptor)
+    fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+
+def _remove_leftovers() -> None:
+    """Deletes the temporary folders of killed peers. Each holds a whole snapshot."""
+    with suppress(OSError):  # a peer with a data directory needs no temporary one
+        for path in Path(tempfile.gettempdir()).glob(f"{_TEMPORARY}*"):
+            with suppress(OSError), ExitStack() as lock:
+                _lock_folder(path, lock)
+                shutil.rmtree(path)
 
 
 class StreamStart:
@@ -74,8 +101,6 @@ class StreamStart:
         """`damage` returns why the stream can't be trusted. It gets no snapshot then."""
         self.erase_through_index = 0
         """No entry up to this one stays once a snapshot covers it; see `erasure.py`."""
-        self.oldest_stored_index = 0
-        """Lowest index of a snapshot that was sent to the servers since `Erasure` has set this."""
         self._disk = disk
         self._damage = damage
         self._stream = stream
@@ -89,10 +114,7 @@ class StreamStart:
         await self._disk.run(partial(self._folder.store.drop_older, meta))
         if damage := self._damage():
             raise UnavailableError(damage)
-        try:
-            await self._stream.store_snapshot(snapshot, self._folder.path / complete_name(meta))
-        finally:
-            self.oldest_stored_index = min(self.oldest_stored_index, meta.index)
+        await self._stream.store_snapshot(snapshot, self._folder.path / complete_name(meta))
         kept = meta.index - self._config.snapshot_keep_entries
         first_index = 1 + max(kept, deletion_index, min(self.erase_through_index, meta.index))
         await self._stream.delete_before(first_index)

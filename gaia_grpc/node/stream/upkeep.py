@@ -294,9 +294,8 @@ class Upkeep:
         self._topics.touch((STATUS_TOPIC,))
 
     def on_tick(self) -> None:
-        rank = self.presence.rank()
-        self.snapshots.on_tick(self.resources.latest, patience=1 + rank)
-        self.erasure.on_tick(rank)
+        self.snapshots.on_tick(self.resources.latest, patience=1 + self.presence.rank())
+        self.erasure.on_tick(self._clock.wall_ms, self.presence.place)
         self._levels.on_tick()
         self._lost_peers.on_tick()
         self.resources.on_tick()

@@ -48,6 +48,7 @@ class Cell:
             client_addresses=self.entry.addresses,
             reachable=bool(self._reachable),
             school_count=sum([school.open for school in self.schools.values()]),
+            former_school_ids=sorted(name for name, at in self.schools.items() if not at.open),
         )
 
     async def refresh(

@@ -205,7 +205,8 @@ class SetTable:
         questions = self._store.of_set(self._existing(body.classroom_id, body.set_id))
         answers = [answer for at in questions for answer in at.by_student.get(body.student_id, ())]
         if self._context.sees(body.classroom_id, body.student_id):
-            self._answers.results.remove(body.set_id, body.student_id)
+            if self._answers.results.remove(body.set_id, body.student_id) or answers:
+                self._context.note_deletion()
         else:
             answers = []
         self._answers.take_back(body.classroom_id, answers)

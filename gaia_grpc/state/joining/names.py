@@ -45,12 +45,16 @@ class Names:
     def put(self, classroom_id: str, changed: Mapping[str, str]) -> None:
         """Sets names, and removes the empty ones. The retention of all begins anew."""
         names = {at: name for at, name in {**self.of(classroom_id), **changed}.items() if name}
+        if any(at not in names for at in self.of(classroom_id)):
+            self._context.note_deletion()
         self._replace(classroom_id, Record(names, self._context.now_ms))
 
     def _follow_roster(self, classroom_id: str, left: Collection[str], is_deleted: bool) -> None:
         del is_deleted  # then all have left
         if left and (known := self._records.get(classroom_id)):
             names = {at: name for at, name in known.names.items() if at not in left}
+            if len(names) < len(known.names):
+                self._context.note_deletion()
             self._replace(classroom_id, Record(names, known.used_ms))
 
     def erase_expired(self) -> None:

@@ -15,7 +15,7 @@ from gaia.command.v1 import command_pb2
 from gaia_grpc.state.access.table import AccessTable
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.answers.table import AnswerTable
-from gaia_grpc.state.base.context import CommandHandler, QueryHandler
+from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.history.histories import Histories
 from gaia_grpc.state.lessons.table import LessonTable
@@ -28,6 +28,7 @@ class ImportTable:
 
     def __init__(
         self,
+        context: Context,
         metrics: MetricsTable,
         histories: Histories,
         alerts: AlertsTable,
@@ -36,6 +37,7 @@ class ImportTable:
         lessons: LessonTable,
         answers: AnswerTable,
     ) -> None:
+        self._context = context
         self._metrics = metrics
         self._histories = histories
         self._alerts = alerts
@@ -70,5 +72,7 @@ class ImportTable:
             removed.alerts, removed.interventions = self._alerts.forget_classrooms(deleted, windows)
             removed.history = self._histories.forget_classrooms(deleted)
             self._lessons.retire_classrooms(schools)
+            if removed.ListFields():  # of students who have left the roster
+                self._context.note_deletion()
             removed.apps = self._access.forget_classrooms(deleted)
         return command_pb2.CommandResult(classroom_data=removed)

@@ -41,6 +41,7 @@ LOG_TIMES: Final[Mapping[str, str]] = {
     "AppRateRecord": "changed_ms",
     "BudgetRecord": "start_ms",
     "ClassroomRecord": "update_ms",
+    "CleaningRecord": "day_start_ms",
     "Code": "end_ms",
     "CredentialRecord": "create_ms retire_ms",
     "Deletions": "last_ms",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import shutil
+from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
@@ -17,6 +18,7 @@ from gaia_grpc.errors import (
     UnavailableError,
 )
 from gaia_grpc.node.api import SnapshotSummary
+from gaia_grpc.node.snapshots.taking import SnapshotOutdatedError
 from gaia_grpc.node.stream.jetstream.credentials import read_login
 from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
@@ -122,6 +124,36 @@ async def test_b22_a_snapshot_replaces_only_what_is_older(nats, connect, tmp_pat
         await stream.load_snapshot(summary(9), file)
     await stream.load_snapshot(summary(10), file)
     assert file.read_bytes() == b"10"
+
+
+@pytest.mark.parametrize("sent", range(3), ids=["not begun", "announced", "first piece"])
+@pytest.mark.parametrize("is_replaced", [False, True])
+async def test_no_piece_of_an_upload_that_was_frozen_passes_a_fence(
+    nats, connect, tmp_path, sent, is_replaced
+):
+    frozen, other = await connect(nats.url), await connect(nats.url)
+    old, new, publish, accepted = tmp_path / "old", tmp_path / "new", frozen._bucket._publish, []
+    old.write_bytes(b"x" * 600_000 + b"student")
+    new.write_bytes(b"new")
+    await other.store_snapshot(summary(5), new)
+
+    async def freezing_publish(subject, data, after=0):
+        if len(accepted) == sent:
+            await other.fence_snapshots(10)
+            if is_replaced:
+                await other.store_snapshot(summary(11), new)
+        number = await publish(subject, data, after)
+        accepted.append(data)
+        return number
+
+    frozen._bucket._publish = freezing_publish
+    with nullcontext() if is_replaced else pytest.raises(SnapshotOutdatedError):
+        await frozen.store_snapshot(summary(8), old)
+    assert not any(accepted[sent:])
+    await other.load_snapshot(summary(11 if is_replaced else 5), old)
+    assert old.read_bytes() == b"new"
+    await other.store_snapshot(summary(12), new)
+    assert len(await other._bucket._subjects(">")) == 2
 
 
 async def test_a_restore_closes_the_old_stream_which_can_be_deleted(nats, connect, tmp_path):

@@ -10,7 +10,10 @@ from gaia.command.v1 import command_pb2
 
 from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
 from gaia_grpc.node.loop.large_commands import PIECE_BYTES
+from gaia_grpc.node.snapshots import cleaning
+from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.node.stream import erasure
+from gaia_grpc.state.machine import StateMachine
 from tests.support.local_cluster import until
 from tests.support.memory_stream import MemoryStream
 from tests.support.patience import PATIENCE_S
@@ -54,7 +57,7 @@ async def test_one_block_of_filler_follows_a_deletion_and_goes_with_it():
 
 @in_virtual_time
 async def test_deletions_share_an_erasure_that_nobody_asked_for(monkeypatch):
-    monkeypatch.setattr(erasure, "DELAY_S", 3.0)
+    monkeypatch.setattr(erasure, "DELAY_MS", 3_000)
     async with running_cell("n1") as cell:
         for student_id in ("ada", "ben"):
             index = await delete(cell.logs["n1"], student_id)
@@ -67,7 +70,7 @@ async def test_deletions_share_an_erasure_that_nobody_asked_for(monkeypatch):
 
 @in_virtual_time
 async def test_a_new_replica_ends_what_the_last_one_did_not(monkeypatch):
-    monkeypatch.setattr(erasure, "DELAY_S", 1.0)
+    monkeypatch.setattr(erasure, "DELAY_MS", 1_000)
     async with running_cell("n1") as cell:
         index = await delete(cell.logs["n1"])
         await cell.stop("n1")
@@ -113,8 +116,9 @@ async def test_failed_erasures_back_off_and_the_next_deletion_begins_with_the_us
         assert log.times().erasure_failed == (len(times_s) > 2)
         await MemoryStream.fill_snapshots(stream, size_bytes)
 
-    monkeypatch.setattr(erasure, "DELAY_S", 0.25)
-    monkeypatch.setattr(erasure, "_MAX_PAUSE_S", 1.0)
+    monkeypatch.setattr(erasure, "DELAY_MS", 250)
+    monkeypatch.setattr(cleaning, "PAUSE_MS", 0)
+    monkeypatch.setattr(erasure, "_MAX_DELAY_MS", 1_000)
     async with running_cell("n1") as cell:
         log, stream = cell.logs["n1"], cell.streams["n1"]
         stream.fill_snapshots = fill_snapshots
@@ -148,7 +152,7 @@ async def test_filler_that_fills_the_log_is_deleted_again():
 
 
 @in_virtual_time
-async def test_a_snapshot_from_before_the_deletion_is_followed_by_filler_however_late_it_is():
+async def test_a_late_snapshot_from_before_the_deletion_is_replaced_and_fails_nobody():
     async with running_cell("n1") as cell:
         log, stream = cell.logs["n1"], cell.streams["n1"]
         store = stream.store_snapshot
@@ -162,9 +166,44 @@ async def test_a_snapshot_from_before_the_deletion_is_followed_by_filler_however
         await advance(0.1)
         index = await delete(log)
         await log.take_snapshot(timeout_s=60)
-        writes = cell.servers.snapshot_writes
-        assert (await older).index < index
-        assert 0 in writes[writes.index((await older).index) :]
+        assert (await older).index >= index
+        assert not [each for each in cell.servers.snapshot_writes if 0 < each < index]
+
+
+@in_virtual_time
+async def test_deletions_in_a_row_cause_few_gentle_erasures_which_take_turns(monkeypatch):
+    begun, copy = {}, Snapshots._copy
+
+    async def noted_copy(snapshots, encoder, writer):
+        assert not snapshots._pacing.is_awaited
+        begun.setdefault(snapshots, []).append(asyncio.get_running_loop().time())
+        await copy(snapshots, encoder, writer)
+
+    monkeypatch.setattr(Snapshots, "_copy", noted_copy)
+    monkeypatch.setattr(erasure, "DELAY_MS", 2_000)
+    monkeypatch.setattr(erasure, "ROUND_MS", 1_500)
+    monkeypatch.setattr(cleaning, "PAUSE_MS", 1_000)
+    async with running_cell("n1", "n2", "n3") as cell:
+        for _ in range(30):
+            index = await delete(cell.logs["n1"])
+            await advance(0.2)
+        await advance(5)
+        assert all(log.status().snapshot_index > index for log in cell.logs.values())
+    assert all(2 <= len(own) <= 4 for own in begun.values())
+    times_s = sorted(each for own in begun.values() for each in own)
+    assert min(later - earlier for earlier, later in pairwise(times_s)) > 0.3
+
+
+@in_virtual_time
+async def test_the_end_of_a_day_causes_an_erasure_for_which_no_backup_waits(monkeypatch):
+    monkeypatch.setattr(erasure, "DELAY_MS", 1_000)
+    async with running_cell("n1") as cell:
+        index = cell.servers.last
+        monkeypatch.setattr(StateMachine, "cleaning_index", index)
+        await cell.logs["n1"].take_snapshot(timeout_s=PATIENCE_S)
+        assert 0 not in cell.servers.snapshot_writes
+        await advance(2)
+        assert cell.servers.snapshot_writes.count(0) == 1
 
 
 @in_virtual_time

@@ -1,6 +1,7 @@
 """Parts of a replica by themselves, with faults that return and messages that come out of order."""
 
 import asyncio
+import tempfile
 from types import SimpleNamespace
 from unittest.mock import AsyncMock, Mock
 
@@ -17,6 +18,7 @@ from gaia_grpc.node.stream.patience import insist
 from gaia_grpc.node.stream.presence import LIVING_S, Presence
 from gaia_grpc.node.stream.repetitions import MAX_ORIGINS, WINDOW, Repetitions
 from gaia_grpc.node.stream.sender import Sender
+from gaia_grpc.node.stream.stored_snapshots import SnapshotFolder
 from tests.support.virtual_cluster import pass_time
 from tests.support.virtual_time import in_virtual_time
 
@@ -146,3 +148,21 @@ async def test_a_start_waits_for_a_stream_that_is_listed_but_not_found_and_says_
     with capture_logs() as lines:
         assert await insist(StreamConfig(), call) == 7
     assert [line["reason"] for line in lines] == ["starting"]
+
+
+# --- the folder
+
+
+@pytest.mark.parametrize("has_data_dir", [False, True])
+def test_a_start_deletes_the_folder_of_a_killed_peer_and_no_other(
+    tmp_path, monkeypatch, has_data_dir
+):
+    (other := tmp_path / "tmp" / "gaia-setup-1").mkdir(parents=True)
+    monkeypatch.setattr(tempfile, "tempdir", str(other.parent))
+    living, killed = (SnapshotFolder(Mock(data_dir="")) for _ in range(2))
+    (killed.path / "snapshot").write_text("pupil")
+    killed._lock.close()  # as the system does when a process ends
+    new = SnapshotFolder(Mock(data_dir=str(tmp_path / "data") * has_data_dir))
+    assert [each.exists() for each in (killed.path, living.path, other)] == [False, True, True]
+    for folder in (living, new):
+        folder.remove()

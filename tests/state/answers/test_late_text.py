@@ -44,7 +44,7 @@ def test_late_text_is_refused_and_marks_the_log_for_erasure(kind):
     with quiz.caller(caller):
         quiz.refuse(**command)
     machine = restored(whole(quiz.machine))
-    assert machine.late_text_index == machine.deletion_index == machine.applied_index
+    assert machine.deletion_index == machine.applied_index
     assert SECRET.encode() not in whole(machine)
 
 
@@ -52,15 +52,17 @@ def test_late_text_is_refused_and_marks_the_log_for_erasure(kind):
 def test_text_about_a_classmate_costs_no_snapshot(kind):
     quiz, caller, command = under_way(kind)
     quiz.do(delete_student_data={"student_id": "ben"})
+    deletion_index = quiz.machine.applied_index
     with quiz.caller(caller):
         quiz.do(**command)
-    assert quiz.machine.late_text_index == 0
+    assert quiz.machine.deletion_index == deletion_index
 
 
 @pytest.mark.parametrize(("level", "later_ms"), [(LEAVING_LEVEL - 1, 1), (LEAVING_LEVEL, DAY_MS)])
 def test_nor_does_any_at_an_older_level_or_a_day_later(level, later_ms):
     quiz, _, command = under_way("proposal", level=level)
     quiz.do(delete_student_data={"student_id": "ana"})
+    deletion_index = quiz.machine.applied_index
     quiz.advance(later_ms)
     quiz.refuse(**command)
-    assert quiz.machine.late_text_index == 0
+    assert quiz.machine.deletion_index == deletion_index

@@ -119,9 +119,9 @@ def test_a_deleted_student_leaves_no_trace_and_a_late_report_marks_the_log(room)
     room.report(room.place(), room.place("Ben"), request_id="r")
     as_operator(room, **ENDS["forget"](room))
     room.report(room.place("Ben"))
-    assert room.machine.late_text_index == 0
+    assert room.machine.deletion_index < room.machine.applied_index
     room.report(room.place())
-    assert room.machine.late_text_index == room.machine.applied_index
+    assert room.machine.deletion_index == room.machine.applied_index
     assert room.ids["Ana"].encode() not in room.snapshot()
 
 

@@ -125,7 +125,7 @@ def test_only_finished_tasks_are_deleted_and_the_peers_are_told_to_erase_them():
     assert in_state(log, "PENDING") == [waiting]
     snapshot = whole(log.machine)
     assert b"secret" not in snapshot
-    assert restored(snapshot).late_text_index == log.machine.applied_index
+    assert restored(snapshot).deletion_index == log.machine.applied_index
     assert log.machine.deletion_index == log.machine.applied_index
     log.advance(2 * 86_400_000)
     assert log.stats().purged_total == 1

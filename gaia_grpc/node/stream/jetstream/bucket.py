@@ -3,6 +3,10 @@
 A snapshot is the messages of the subject `INDEX.UPLOAD.data`, and then one of `INDEX.UPLOAD.done`
 that describes it. The object store of NATS is not used: it keeps the pieces of an interrupted
 upload for good, and they would hold the data of deleted students.
+
+A message of `INDEX.all.fence` ends all uploads from before that index, also that of a replica which
+is frozen. Each piece names the last message of its subject, and the servers refuse it if another
+came between. The next snapshot deletes the fence, and stands in for it.
 """
 
 from __future__ import annotations
@@ -17,12 +21,14 @@ from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.errors import GaiaError, NotFoundError
 from gaia_grpc.node.api import SnapshotSummary
+from gaia_grpc.node.snapshots.taking import SnapshotOutdatedError
 from gaia_grpc.node.stream.jetstream.connection import Connection
 from gaia_grpc.node.stream.jetstream.entries import read_next
 from gaia_grpc.node.stream.jetstream.streams import Names
 from gaia_grpc.storage.files import translate_os_error
 
 _MAX_CHUNK_BYTES = 512 << 10
+_HEADER_BYTES = 128
 _MAX_FILLER_BYTES = 128 << 10
 """Writes of the log wait behind each message."""
 
@@ -56,19 +62,47 @@ class Bucket:
             state_hash=summary.state_hash,
         )
         try:
-            with path.open("rb") as file:
-                while piece := await asyncio.to_thread(file.read, self._chunk_bytes()):
-                    await self._publish(f"{upload}.data", piece)
+            if await self._upload(f"{upload}.data", summary.index, path):
+                await self._publish(f"{upload}.done", description.SerializeToString())
         except OSError as error:
             raise translate_os_error(error, str(path), "reading the snapshot") from error
-        except GaiaError:
-            with suppress(GaiaError):  # otherwise the next snapshot deletes the pieces
-                await self.delete(f"{upload}.data")
-            raise
-        await self._publish(f"{upload}.done", description.SerializeToString())
         for subject in await self._subjects("*.*.*"):
             if _index_of(subject) < summary.index:
                 await self.delete(subject)
+
+    async def _upload(self, subject: str, index: int, path: Path) -> bool:
+        """Sends the pieces of a snapshot; returns False if a newer one has replaced it."""
+        try:
+            # Either this upload sees a fence, or the fence sees this message and ends the upload.
+            last = await self._publish(subject, b"")
+            if await self._is_replaced(index):
+                await self.delete(subject)
+                return False
+            with path.open("rb") as file:
+                while piece := await asyncio.to_thread(file.read, self._chunk_bytes()):
+                    last = await self._publish(subject, piece, after=last)
+        except GaiaError:
+            with suppress(GaiaError):  # otherwise the next snapshot deletes the pieces
+                await self.delete(subject)
+            if await self._is_replaced(index):
+                return False
+            raise
+        return True
+
+    async def fence(self, index: int) -> None:
+        """See `LogStream.fence_snapshots`."""
+        await self._publish(f"{self._prefix}.{index}.all.fence", b"")
+        for subject in await self._subjects("*.*.data"):
+            if _index_of(subject) < index:
+                await self._publish(subject, b"")  # an empty piece harms no complete snapshot
+
+    async def _is_replaced(self, index: int) -> bool:
+        """Returns whether there is a newer snapshot; else raises if there is a newer fence."""
+        subjects = await self._subjects("*.*.*")
+        newer = {each.rpartition(".")[2] for each in subjects if _index_of(each) > index}
+        if "fence" in newer and "done" not in newer:
+            raise SnapshotOutdatedError("the snapshot holds data that was deleted meanwhile")
+        return "done" in newer
 
     async def fill(self, size_bytes: int) -> None:
         """See `LogStream.fill_snapshots`. By its index 0, each snapshot deletes what is left."""
@@ -98,7 +132,7 @@ class Bucket:
             await jetstream.purge_stream(self._name, subject=subject)
 
     def _chunk_bytes(self) -> int:
-        return min(_MAX_CHUNK_BYTES, self._connection.max_payload_bytes)
+        return min(_MAX_CHUNK_BYTES, self._connection.max_payload_bytes - _HEADER_BYTES)
 
     async def _download(self, subject: str, path: Path) -> None:
         position = 0
@@ -107,9 +141,11 @@ class Bucket:
                 position = piece.index
                 await asyncio.to_thread(file.write, piece.data)
 
-    async def _publish(self, subject: str, data: bytes) -> None:
+    async def _publish(self, subject: str, data: bytes, after: int = 0) -> int:
+        """Returns the message's number. With `after`, that must be the subject's last message."""
+        headers = {"Nats-Expected-Last-Subject-Sequence": str(after)} if after else None
         with self._connection.jetstream() as jetstream:
-            await jetstream.publish(subject, data)
+            return (await jetstream.publish(subject, data, headers=headers)).seq
 
     async def _subjects(self, pattern: str) -> list[str]:
         with self._connection.jetstream() as jetstream:

@@ -243,6 +243,9 @@ class JetStreamLog:
     async def store_snapshot(self, summary: SnapshotSummary, path: Path) -> None:
         await self._bucket.store(summary, path)
 
+    async def fence_snapshots(self, index: int) -> None:
+        await self._bucket.fence(index)
+
     async def fill_snapshots(self, size_bytes: int) -> None:
         await self._bucket.fill(size_bytes)
 

@@ -137,6 +137,7 @@ class SnapshotRecord(_message.Message):
     TYPE_PAUSE_FIELD_NUMBER: _builtins.int
     SCHEDULE_FIELD_NUMBER: _builtins.int
     DELETED_STUDENTS_FIELD_NUMBER: _builtins.int
+    CLEANING_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def header(self) -> Global___SnapshotHeader:
         """First record."""
@@ -433,6 +434,10 @@ class SnapshotRecord(_message.Message):
     def deleted_students(self) -> Global___BacklogRecord:
         """Deleted students whose tasks are still to delete, each with a school and an account."""
 
+    @_builtins.property
+    def cleaning(self) -> Global___CleaningRecord:
+        """Up to which entry the peers clean their files."""
+
     def __init__(
         self,
         *,
@@ -508,12 +513,13 @@ class SnapshotRecord(_message.Message):
         type_pause: _task_pb2.TaskTypePause | None = ...,
         schedule: Global___ScheduleRecord | None = ...,
         deleted_students: Global___BacklogRecord | None = ...,
+        cleaning: Global___CleaningRecord | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deleted_students", b"deleted_students", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "evicted_keys", b"evicted_keys", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "cleaning", b"cleaning", "deleted_students", b"deleted_students", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "evicted_keys", b"evicted_keys", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "deleted_students", b"deleted_students", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "evicted_keys", b"evicted_keys", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account", b"account", "alert", b"alert", "alert_counters", b"alert_counters", "alert_day", b"alert_day", "alert_events", b"alert_events", "answer", b"answer", "answer_counters", b"answer_counters", "app_rate", b"app_rate", "body", b"body", "budget", b"budget", "changed_marks", b"changed_marks", "classroom", b"classroom", "cleaning", b"cleaning", "deleted_students", b"deleted_students", "deletions", b"deletions", "devices", b"devices", "dropped_lessons", b"dropped_lessons", "ended_lessons", b"ended_lessons", "ended_tasks", b"ended_tasks", "episode", b"episode", "events", b"events", "evicted_keys", b"evicted_keys", "finished_by_policy", b"finished_by_policy", "finished_tasks", b"finished_tasks", "granted_waits", b"granted_waits", "groups", b"groups", "header", b"header", "history", b"history", "history_timeline", b"history_timeline", "intervention", b"intervention", "invitation", b"invitation", "join", b"join", "late_metrics", b"late_metrics", "left_students", b"left_students", "lessons", b"lessons", "limit", b"limit", "links", b"links", "lms", b"lms", "lock", b"lock", "lock_counters", b"lock_counters", "lock_wait", b"lock_wait", "names", b"names", "operational", b"operational", "own_ids", b"own_ids", "piece", b"piece", "place", b"place", "principal", b"principal", "push_budget", b"push_budget", "question", b"question", "question_set", b"question_set", "reopened", b"reopened", "reporter", b"reporter", "request", b"request", "request_sweeps", b"request_sweeps", "results", b"results", "schedule", b"schedule", "school", b"school", "seats", b"seats", "series", b"series", "session", b"session", "session_counters", b"session_counters", "source", b"source", "struggle", b"struggle", "task", b"task", "task_age", b"task_age", "task_counters", b"task_counters", "task_policy", b"task_policy", "timeline", b"timeline", "trailer", b"trailer", "type_pause", b"type_pause", "usual", b"usual", "wait", b"wait", "wait_counters", b"wait_counters", "window", b"window"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "evicted_keys", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "lms", "groups", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "account", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students", "devices", "reporter", "place", "results", "reopened", "links", "type_pause", "schedule", "deleted_students"]  # noqa: Y015
+    _WhichOneofReturnType_body: _TypeAlias = _typing.Literal["header", "trailer", "request", "request_sweeps", "piece", "series", "session_counters", "session", "task_counters", "task", "finished_tasks", "task_policy", "finished_by_policy", "task_age", "ended_tasks", "evicted_keys", "wait_counters", "wait", "granted_waits", "lock_counters", "lock", "lock_wait", "seats", "school", "classroom", "deletions", "principal", "invitation", "lms", "groups", "source", "timeline", "window", "history_timeline", "history", "events", "late_metrics", "account", "alert_events", "alert_counters", "alert", "episode", "struggle", "push_budget", "operational", "intervention", "app_rate", "alert_day", "ended_lessons", "lessons", "dropped_lessons", "usual", "limit", "budget", "answer_counters", "question", "answer", "changed_marks", "question_set", "join", "names", "own_ids", "left_students", "devices", "reporter", "place", "results", "reopened", "links", "type_pause", "schedule", "deleted_students", "cleaning"]  # noqa: Y015
     _WhichOneofArgType_body: _TypeAlias = _typing.Literal["body", b"body"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_body) -> _WhichOneofReturnType_body | None: ...
 
@@ -559,6 +565,7 @@ class SnapshotHeader(_message.Message):
     SETTINGS_VERSION_FIELD_NUMBER: _builtins.int
     SETTINGS_FIELD_NUMBER: _builtins.int
     CALENDAR_FIELD_NUMBER: _builtins.int
+    FORMER_CLUSTER_IDS_FIELD_NUMBER: _builtins.int
     format: _builtins.int
     """Format; a reader refuses one that it doesn't know."""
     index: _builtins.int
@@ -583,6 +590,10 @@ class SnapshotHeader(_message.Message):
     def calendar(self) -> Global___CalendarRecord:
         """Absent until log time has skipped, or the cluster was upgraded or restored."""
 
+    @_builtins.property
+    def former_cluster_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The last clusters from whose backups this one descends, oldest first; from feature level 33 on."""
+
     def __init__(
         self,
         *,
@@ -596,10 +607,11 @@ class SnapshotHeader(_message.Message):
         settings_version: _builtins.int = ...,
         settings: _abc.Iterable[_cluster_pb2.SettingChange] | None = ...,
         calendar: Global___CalendarRecord | None = ...,
+        former_cluster_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["calendar", b"calendar"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["calendar", b"calendar", "cluster_id", b"cluster_id", "elapsed_ms", b"elapsed_ms", "feature_level", b"feature_level", "format", b"format", "index", b"index", "settings", b"settings", "settings_version", b"settings_version", "state_hash", b"state_hash", "wall_ms", b"wall_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["calendar", b"calendar", "cluster_id", b"cluster_id", "elapsed_ms", b"elapsed_ms", "feature_level", b"feature_level", "format", b"format", "former_cluster_ids", b"former_cluster_ids", "index", b"index", "settings", b"settings", "settings_version", b"settings_version", "state_hash", b"state_hash", "wall_ms", b"wall_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2223,6 +2235,36 @@ class Deletions(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Deletions: _TypeAlias = Deletions  # noqa: Y015
+
+@_typing.final
+class CleaningRecord(_message.Message):
+    """CleaningRecord adds to Deletions, from feature level 33 on."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    DELETION_INDEX_FIELD_NUMBER: _builtins.int
+    DAILY_INDEX_FIELD_NUMBER: _builtins.int
+    DAY_START_MS_FIELD_NUMBER: _builtins.int
+    deletion_index: _builtins.int
+    """Index of the last command that deleted a student's answers, results, name or classroom."""
+    daily_index: _builtins.int
+    """Index of the entry that ended the last full day."""
+    day_start_ms: _builtins.int
+    """Log time at which the current day began."""
+    def __init__(
+        self,
+        *,
+        deletion_index: _builtins.int = ...,
+        daily_index: _builtins.int = ...,
+        day_start_ms: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["daily_index", b"daily_index", "day_start_ms", b"day_start_ms", "deletion_index", b"deletion_index"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CleaningRecord: _TypeAlias = CleaningRecord  # noqa: Y015
 
 @_typing.final
 class ScheduleRecord(_message.Message):

@@ -26,7 +26,7 @@ from gaia.common.v1 import common_pb2 as gaia_dot_common_dot_v1_dot_common__pb2
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1bgaia/school/v1/school.proto\x12\x0egaia.school.v1\x1a\x1bgaia/common/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x8a\x01\n\x06School\x12\x11\n\tschool_id\x18\x01 \x01(\t\x12\x0c\n\x04open\x18\x02 \x01(\x08\x12\x18\n\x10moved_to_cell_id\x18\x03 \x01(\t\x12/\n\x0bupdate_time\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x14\n\x0cprefixed_ids\x18\x05 \x01(\x08\"n\n\x04\x43\x65ll\x12\x0f\n\x07\x63\x65ll_id\x18\x01 \x01(\t\x12\x12\n\ncluster_id\x18\x02 \x01(\t\x12\x18\n\x10\x63lient_addresses\x18\x03 \x03(\t\x12\x11\n\treachable\x18\x04 \x01(\x08\x12\x14\n\x0cschool_count\x18\x05 \x01(\x03\"&\n\x11\x46indSchoolRequest\x12\x11\n\tschool_id\x18\x01 \x01(\t\"8\n\x12\x46indSchoolResponse\x12\"\n\x04\x63\x65ll\x18\x01 \x01(\x0b\x32\x14.gaia.school.v1.Cell\"\x82\x01\n\x12ListSchoolsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\x12\x13\n\x0b\x61\x66ter_index\x18\x04 \x01(\x03\"\x93\x01\n\x13ListSchoolsResponse\x12\'\n\x07schools\x18\x01 \x03(\x0b\x32\x16.gaia.school.v1.School\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x15\n\rthrough_index\x18\x03 \x01(\x03\x12\x12\n\ncluster_id\x18\x04 \x01(\t\x12\x0f\n\x07\x63\x65ll_id\x18\x05 \x01(\t\"9\n\x10PutSchoolRequest\x12\x11\n\tschool_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"`\n\x11PutSchoolResponse\x12&\n\x06school\x18\x01 \x01(\x0b\x32\x16.gaia.school.v1.School\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"O\n\x12\x43loseSchoolRequest\x12\x11\n\tschool_id\x18\x01 \x01(\t\x12\x12\n\nto_cell_id\x18\x02 \x01(\t\x12\x12\n\nrequest_id\x18\x03 \x01(\t\"b\n\x13\x43loseSchoolResponse\x12&\n\x06school\x18\x01 \x01(\x0b\x32\x16.gaia.school.v1.School\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"\x12\n\x10ListCellsRequest\"8\n\x11ListCellsResponse\x12#\n\x05\x63\x65lls\x18\x01 \x03(\x0b\x32\x14.gaia.school.v1.Cell2\xb8\x03\n\rSchoolService\x12S\n\nFindSchool\x12!.gaia.school.v1.FindSchoolRequest\x1a\".gaia.school.v1.FindSchoolResponse\x12V\n\x0bListSchools\x12\".gaia.school.v1.ListSchoolsRequest\x1a#.gaia.school.v1.ListSchoolsResponse\x12P\n\tPutSchool\x12 .gaia.school.v1.PutSchoolRequest\x1a!.gaia.school.v1.PutSchoolResponse\x12V\n\x0b\x43loseSchool\x12\".gaia.school.v1.CloseSchoolRequest\x1a#.gaia.school.v1.CloseSchoolResponse\x12P\n\tListCells\x12 .gaia.school.v1.ListCellsRequest\x1a!.gaia.school.v1.ListCellsResponseB\x19Z\x17gaia/school/v1;schoolv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1bgaia/school/v1/school.proto\x12\x0egaia.school.v1\x1a\x1bgaia/common/v1/common.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x8a\x01\n\x06School\x12\x11\n\tschool_id\x18\x01 \x01(\t\x12\x0c\n\x04open\x18\x02 \x01(\x08\x12\x18\n\x10moved_to_cell_id\x18\x03 \x01(\t\x12/\n\x0bupdate_time\x18\x04 \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\x14\n\x0cprefixed_ids\x18\x05 \x01(\x08\"\x89\x01\n\x04\x43\x65ll\x12\x0f\n\x07\x63\x65ll_id\x18\x01 \x01(\t\x12\x12\n\ncluster_id\x18\x02 \x01(\t\x12\x18\n\x10\x63lient_addresses\x18\x03 \x03(\t\x12\x11\n\treachable\x18\x04 \x01(\x08\x12\x14\n\x0cschool_count\x18\x05 \x01(\x03\x12\x19\n\x11\x66ormer_school_ids\x18\x06 \x03(\t\"&\n\x11\x46indSchoolRequest\x12\x11\n\tschool_id\x18\x01 \x01(\t\"8\n\x12\x46indSchoolResponse\x12\"\n\x04\x63\x65ll\x18\x01 \x01(\x0b\x32\x14.gaia.school.v1.Cell\"\x82\x01\n\x12ListSchoolsRequest\x12\x11\n\tpage_size\x18\x01 \x01(\x05\x12\x12\n\npage_token\x18\x02 \x01(\t\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0e\x32\x1b.gaia.common.v1.Consistency\x12\x13\n\x0b\x61\x66ter_index\x18\x04 \x01(\x03\"\x93\x01\n\x13ListSchoolsResponse\x12\'\n\x07schools\x18\x01 \x03(\x0b\x32\x16.gaia.school.v1.School\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12\x15\n\rthrough_index\x18\x03 \x01(\x03\x12\x12\n\ncluster_id\x18\x04 \x01(\t\x12\x0f\n\x07\x63\x65ll_id\x18\x05 \x01(\t\"9\n\x10PutSchoolRequest\x12\x11\n\tschool_id\x18\x01 \x01(\t\x12\x12\n\nrequest_id\x18\x02 \x01(\t\"`\n\x11PutSchoolResponse\x12&\n\x06school\x18\x01 \x01(\x0b\x32\x16.gaia.school.v1.School\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"O\n\x12\x43loseSchoolRequest\x12\x11\n\tschool_id\x18\x01 \x01(\t\x12\x12\n\nto_cell_id\x18\x02 \x01(\t\x12\x12\n\nrequest_id\x18\x03 \x01(\t\"b\n\x13\x43loseSchoolResponse\x12&\n\x06school\x18\x01 \x01(\x0b\x32\x16.gaia.school.v1.School\x12\x0c\n\x04term\x18\x02 \x01(\x03\x12\x15\n\rapplied_index\x18\x03 \x01(\x03\"\x12\n\x10ListCellsRequest\"8\n\x11ListCellsResponse\x12#\n\x05\x63\x65lls\x18\x01 \x03(\x0b\x32\x14.gaia.school.v1.Cell2\xb8\x03\n\rSchoolService\x12S\n\nFindSchool\x12!.gaia.school.v1.FindSchoolRequest\x1a\".gaia.school.v1.FindSchoolResponse\x12V\n\x0bListSchools\x12\".gaia.school.v1.ListSchoolsRequest\x1a#.gaia.school.v1.ListSchoolsResponse\x12P\n\tPutSchool\x12 .gaia.school.v1.PutSchoolRequest\x1a!.gaia.school.v1.PutSchoolResponse\x12V\n\x0b\x43loseSchool\x12\".gaia.school.v1.CloseSchoolRequest\x1a#.gaia.school.v1.CloseSchoolResponse\x12P\n\tListCells\x12 .gaia.school.v1.ListCellsRequest\x1a!.gaia.school.v1.ListCellsResponseB\x19Z\x17gaia/school/v1;schoolv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -36,28 +36,28 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._serialized_options = b'Z\027gaia/school/v1;schoolv1'
   _globals['_SCHOOL']._serialized_start=110
   _globals['_SCHOOL']._serialized_end=248
-  _globals['_CELL']._serialized_start=250
-  _globals['_CELL']._serialized_end=360
-  _globals['_FINDSCHOOLREQUEST']._serialized_start=362
-  _globals['_FINDSCHOOLREQUEST']._serialized_end=400
-  _globals['_FINDSCHOOLRESPONSE']._serialized_start=402
-  _globals['_FINDSCHOOLRESPONSE']._serialized_end=458
-  _globals['_LISTSCHOOLSREQUEST']._serialized_start=461
-  _globals['_LISTSCHOOLSREQUEST']._serialized_end=591
-  _globals['_LISTSCHOOLSRESPONSE']._serialized_start=594
-  _globals['_LISTSCHOOLSRESPONSE']._serialized_end=741
-  _globals['_PUTSCHOOLREQUEST']._serialized_start=743
-  _globals['_PUTSCHOOLREQUEST']._serialized_end=800
-  _globals['_PUTSCHOOLRESPONSE']._serialized_start=802
-  _globals['_PUTSCHOOLRESPONSE']._serialized_end=898
-  _globals['_CLOSESCHOOLREQUEST']._serialized_start=900
-  _globals['_CLOSESCHOOLREQUEST']._serialized_end=979
-  _globals['_CLOSESCHOOLRESPONSE']._serialized_start=981
-  _globals['_CLOSESCHOOLRESPONSE']._serialized_end=1079
-  _globals['_LISTCELLSREQUEST']._serialized_start=1081
-  _globals['_LISTCELLSREQUEST']._serialized_end=1099
-  _globals['_LISTCELLSRESPONSE']._serialized_start=1101
-  _globals['_LISTCELLSRESPONSE']._serialized_end=1157
-  _globals['_SCHOOLSERVICE']._serialized_start=1160
-  _globals['_SCHOOLSERVICE']._serialized_end=1600
+  _globals['_CELL']._serialized_start=251
+  _globals['_CELL']._serialized_end=388
+  _globals['_FINDSCHOOLREQUEST']._serialized_start=390
+  _globals['_FINDSCHOOLREQUEST']._serialized_end=428
+  _globals['_FINDSCHOOLRESPONSE']._serialized_start=430
+  _globals['_FINDSCHOOLRESPONSE']._serialized_end=486
+  _globals['_LISTSCHOOLSREQUEST']._serialized_start=489
+  _globals['_LISTSCHOOLSREQUEST']._serialized_end=619
+  _globals['_LISTSCHOOLSRESPONSE']._serialized_start=622
+  _globals['_LISTSCHOOLSRESPONSE']._serialized_end=769
+  _globals['_PUTSCHOOLREQUEST']._serialized_start=771
+  _globals['_PUTSCHOOLREQUEST']._serialized_end=828
+  _globals['_PUTSCHOOLRESPONSE']._serialized_start=830
+  _globals['_PUTSCHOOLRESPONSE']._serialized_end=926
+  _globals['_CLOSESCHOOLREQUEST']._serialized_start=928
+  _globals['_CLOSESCHOOLREQUEST']._serialized_end=1007
+  _globals['_CLOSESCHOOLRESPONSE']._serialized_start=1009
+  _globals['_CLOSESCHOOLRESPONSE']._serialized_end=1107
+  _globals['_LISTCELLSREQUEST']._serialized_start=1109
+  _globals['_LISTCELLSREQUEST']._serialized_end=1127
+  _globals['_LISTCELLSRESPONSE']._serialized_start=1129
+  _globals['_LISTCELLSRESPONSE']._serialized_end=1185
+  _globals['_SCHOOLSERVICE']._serialized_start=1188
+  _globals['_SCHOOLSERVICE']._serialized_end=1628
 # @@protoc_insertion_point(module_scope)

@@ -71,6 +71,7 @@ class Cell(_message.Message):
     CLIENT_ADDRESSES_FIELD_NUMBER: _builtins.int
     REACHABLE_FIELD_NUMBER: _builtins.int
     SCHOOL_COUNT_FIELD_NUMBER: _builtins.int
+    FORMER_SCHOOL_IDS_FIELD_NUMBER: _builtins.int
     cell_id: _builtins.str
     """Name, as in the cells file."""
     cluster_id: _builtins.str
@@ -83,6 +84,10 @@ class Cell(_message.Message):
     def client_addresses(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Addresses (host:port) for clients."""
 
+    @_builtins.property
+    def former_school_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Schools that it served once and no longer does, sorted. It still has their records."""
+
     def __init__(
         self,
         *,
@@ -91,10 +96,11 @@ class Cell(_message.Message):
         client_addresses: _abc.Iterable[_builtins.str] | None = ...,
         reachable: _builtins.bool = ...,
         school_count: _builtins.int = ...,
+        former_school_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["cell_id", b"cell_id", "client_addresses", b"client_addresses", "cluster_id", b"cluster_id", "reachable", b"reachable", "school_count", b"school_count"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cell_id", b"cell_id", "client_addresses", b"client_addresses", "cluster_id", b"cluster_id", "former_school_ids", b"former_school_ids", "reachable", b"reachable", "school_count", b"school_count"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -50,6 +50,7 @@ def _leaks(peer):
         "proposals": applier.waiting_proposals or applier.waiting_size_bytes,
         "reads": applier.waiting_reads or len(peer.engine._reads),
         "metrics": peer.port.metric_gate.metrics or peer.port.metric_gate.size_bytes,
+        "deleted data": peer.engine.core.first_index <= applier.machine.cleaning_index,
         "old snapshots": len(peer.disk.durable_snapshots()) > 1,
         "unfinished snapshots": any((peer.disk.folder / SNAPSHOTS).glob("*.tmp")),
     }
@@ -62,7 +63,7 @@ async def check_leaks(world):
         machine.kill()
     world.progress.forget()
     for peer in world.peers:
-        await within(60, lambda peer=peer: not _leaks(peer))
+        await within(120, lambda peer=peer: not _leaks(peer))
         world.expect(not _leaks(peer), f"{peer.name} leaks {_leaks(peer)}")
         own = peer.status()
         most = 2 * world.plan.snapshot_every + world.plan.keep_entries
