@@ -83,6 +83,8 @@ class Recovered:
     """Whether the cluster has principals, so that its peers need certificates."""
     held_indexes: tuple[int, ...] = ()
     """The entries of the skips of log time that are on probation."""
+    former_cluster_ids: tuple[str, ...] = ()
+    """The clusters from whose backups it was restored."""
 
 
 def save_backup(
@@ -194,6 +196,7 @@ def _verify(path: Path, passphrase: bytes) -> tuple[Recovered, StateMachine]:
         contents=count_contents(read_backup(path, passphrase)),
         secure=machine.secure,
         held_indexes=tuple(gap.entry for gap in machine.calendar.gaps if not gap.lasting),
+        former_cluster_ids=machine.former_cluster_ids,
     )
     return found, machine
 

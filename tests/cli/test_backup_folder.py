@@ -38,6 +38,7 @@ from gaia_grpc.offline.recovery import (
     verify_backup,
 )
 from gaia_grpc.raft.types import Index, SnapshotMeta, Term
+from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.storage.backup_file import read_backup, read_label, write_backup
 from gaia_grpc.testing import Cluster
 from tests.cli.conftest import Gaia
@@ -252,6 +253,29 @@ def test_after_a_restore_the_new_clusters_backup_is_the_newest(gaia, tmp_path):
     behind = Path(made).rename(tmp_path / "gaia-19700101T000000Z.backup")
     assert json.loads(gaia("restore", str(tmp_path), "--check", "--json")[1])["file"] == str(behind)
     assert all(each.exists() for each in lost)
+
+
+@pytest.mark.parametrize("keep", [("--keep", "3"), ("--keep-days", "3")])
+def test_backups_from_before_a_restore_go_once_the_new_cluster_has_enough(
+    gaia, tmp_path, setup, monkeypatch, keep
+):
+    def back_up(day):
+        made = json.loads(gaia("backup", str(tmp_path), *keep, *setup[1], "--json")[1])["file"]
+        Path(made).rename(tmp_path / name(day))
+        return [each.exists() for each in (*lost, *others)]
+
+    monkeypatch.setattr(StateMachine, "former_cluster_ids", ("running", "lost"))
+    (tmp_path / "setup-lost").mkdir()
+    lost = [put(tmp_path / name(1), "lost", 1, 1), tmp_path / "setup-lost"]
+    (tmp_path / "setup-running").mkdir()
+    others = [
+        put(tmp_path / name(2), "unrelated", 1, 1),
+        put(tmp_path / name(12), "running", 1, 1),
+        put(tmp_path / "mine.backup", "running", 1, 1),
+        tmp_path / "setup-running",
+    ]
+    assert back_up(10) == back_up(11) == [True] * 6
+    assert back_up(13) == [False] * 2 + [True] * 4
 
 
 def test_each_skip_on_probation_holds_the_backups_from_before_it():

@@ -133,7 +133,7 @@ def _check_contents(file: Path, passphrase: bytes) -> Finding:
 def check_others(
     groups: Mapping[str | None, Sequence[Path]], cluster_id: str | None
 ) -> Iterator[Finding]:
-    """Warns of the files that `--keep` never deletes, with one finding for each cluster."""
+    """Warns of the files of other clusters, with one finding for each cluster."""
     for key, files in groups.items():
         if key is None:
             subject = "unknown backups"
@@ -145,7 +145,7 @@ def check_others(
         names = files[0].name if len(files) == 1 else f"{files[0].name} to {files[-1].name}"
         text = (
             f"{counted(len(files), 'file')} of {whose}: {names}. --keep deletes only what it "
-            "knows to be this cluster's. They may hold students' data: delete them yourself once "
-            "you are sure not to need them"
+            "knows to be this cluster's, and in time those from before its restore. They may hold "
+            "students' data: delete them yourself once you are sure not to need them"
         )
         yield Finding(subject, True, text, warning=True)

@@ -151,6 +151,20 @@ def save_setup(
             raise NotCopiedError("; ".join(missing))
 
 
+def delete_setup(backups: Path, cluster_id: str, *, replaced_by: str) -> list[Path]:
+    """Deletes a cluster's copy if the other cluster has one; returns what it has deleted."""
+    folder, successor = backups / f"setup-{cluster_id}", backups / f"setup-{replaced_by}"
+    if not (successor.is_dir() or _archive(successor).exists()):
+        return []
+    deleted = _find_archives(folder)
+    for path in deleted:
+        path.unlink()
+    if folder.is_dir() and not folder.is_symlink():
+        shutil.rmtree(folder)
+        deleted.append(folder)
+    return deleted
+
+
 def find_clear_copies(backups: Path) -> list[str]:
     """Returns the ids of the clusters whose copy is not encrypted."""
     found = (path.name for path in backups.glob("setup-*") if path.is_dir())
