@@ -213,9 +213,8 @@ class ClassroomsApi:
     ) -> classroom_pb2.DeleteStudentDataResponse:
         """Deletes all data of one student from the replicated state. It can't be undone.
 
-        The disks still have it until every peer has a snapshot at or after `compact_through_index`
-        of the answer. `gaia classrooms forget-student` does that too. `same_people` is as for
-        `export_student_data`.
+        Each peer then cleans its files by itself, with a snapshot at or after the answer's
+        `compact_through_index`. `same_people` is as for `export_student_data`.
         """
         return await self._connection.call(
             lambda peer: peer.classrooms.DeleteStudentData,
