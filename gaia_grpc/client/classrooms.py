@@ -214,7 +214,8 @@ class ClassroomsApi:
         """Deletes all data of one student from the replicated state. It can't be undone.
 
         Each peer then cleans its files by itself, with a snapshot at or after the answer's
-        `compact_through_index`. `same_people` is as for `export_student_data`.
+        `compact_through_index`. `same_people` is as for `export_student_data`. Tasks that name no
+        student stay, and the answer's `uncertain_tasks` has their types.
         """
         return await self._connection.call(
             lambda peer: peer.classrooms.DeleteStudentData,

@@ -10,7 +10,7 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, Mailbox, Signal, step
-from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, new_task
+from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, held_claim, new_task
 from gaia_grpc.errors import (
     ConfigError,
     FailedPreconditionError,
@@ -456,3 +456,51 @@ async def test_a_checkpoint_on_another_loop_does_not_lose_the_claim(rig):
 
     async with rig.worker():
         assert (await rig.run(save, None)).result == b"false"
+
+
+SLOW_HEARTBEATS = {
+    "session.heartbeat_interval": "10m", "session.degraded_after": "20m",
+    "session.failed_after": "30m",
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("is_watching", [False, True])
+async def test_the_deletion_of_its_student_stops_a_handler_and_ends_the_wait_for_it(
+    serve, monkeypatch, is_watching
+):
+    """Neither a heartbeat nor a renewal is due meanwhile."""
+    may_watch, has_seen = asyncio.Event(), asyncio.Event()
+    watch, why_lost = held_claim.HeldClaim.watch, held_claim.why_lost
+
+    async def watch_later(claim):
+        await may_watch.wait()
+        await watch(claim)
+
+    monkeypatch.setattr(held_claim, "WATCH_AFTER_S", 0.01)
+    monkeypatch.setattr(held_claim.HeldClaim, "watch", watch_later)
+    monkeypatch.setattr(held_claim, "why_lost", lambda *tasks: has_seen.set() or why_lost(*tasks))
+    async with (
+        serve(SLOW_HEARTBEATS) as peer,
+        Client.connect(peer.address, discover_peers=False, timeout=TIMEOUT_S) as client,
+    ):
+        rig = Rig(client)
+
+        @rig.app.task("essay")
+        async def essay(_: None) -> None:
+            rig.calls["started"] += 1
+            try:
+                await asyncio.Event().wait()
+            finally:
+                rig.calls["stopped"] += 1
+
+        async with rig.worker():
+            waiting = asyncio.create_task(rig.wait(await rig.start(essay, None, student_id="ana")))
+            await eventually(lambda: rig.calls["started"])
+            if is_watching:
+                may_watch.set()
+                await has_seen.wait()
+            await client.classrooms.delete_student_data("ana")
+            may_watch.set()
+            await eventually(lambda: rig.calls["stopped"])
+            with pytest.raises(NotFoundError):
+                await waiting

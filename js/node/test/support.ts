@@ -27,6 +27,21 @@ export async function stored(taskId: string) {
   return task;
 }
 
+/** The package has no stubs of ClassroomService. The id must be shorter than 128 bytes. */
+export async function deleteStudent(studentId: string): Promise<void> {
+  const id = Buffer.from(studentId);
+  const connection = http2.connect(`http://${PEER}`);
+  const call = connection.request({
+    ":method": "POST",
+    ":path": "/gaia.classroom.v1.ClassroomService/DeleteStudentData",
+    "content-type": "application/grpc",
+    te: "trailers",
+  });
+  call.end(Buffer.from([0, 0, 0, 0, id.length + 2, 0x0a, id.length, ...id])).resume();
+  await once(call, "close");
+  connection.close();
+}
+
 export async function until(condition: () => unknown): Promise<void> {
   while (!(await condition())) await sleep(100);
 }
