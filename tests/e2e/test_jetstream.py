@@ -182,6 +182,7 @@ def test_a_deleted_student_leaves_the_servers_files_while_others_write(nats, tmp
         client.answers.mark("5b", [kept.answer_id], False, hint="weigh it")
         gaia("backup", tmp_path / "backup", "--cluster", cluster.addresses[0])
         assert files_with(nats, student) == ["gaia-log-test-1", "gaia-snapshots-test-1"]
+        client.tasks.put_policy("grade", no_student_data=True)
         writing = pool.submit(write, client)
         try:
             gaia(
