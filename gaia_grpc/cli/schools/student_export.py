@@ -18,9 +18,10 @@ from google.protobuf.json_format import MessageToDict
 
 from gaia_grpc.cli.audit import collect_events
 from gaia_grpc.cli.connect import connect
-from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, run_async
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, CellsOption, ClusterOption, run_async
 from gaia_grpc.cli.output import moment_text, print_note
 from gaia_grpc.cli.school_option import SCHOOL
+from gaia_grpc.cli.schools.former_cells import check_former_cells
 from gaia_grpc.cli.schools.roster_import import SameOption
 from gaia_grpc.cli.schools.same_people import advising_same_people
 from gaia_grpc.cli.schools.student_id import prefix_hint
@@ -42,6 +43,7 @@ def export_student(
         ),
     ] = None,
     same_people: SameOption = False,
+    cells: CellsOption = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Print all data of a student, for example at a parent's request.
@@ -51,7 +53,8 @@ def export_student(
     --same-people.
 
     In a secure cluster this includes who has read it. Exits with 1 if a peer does not answer.
-    Exits with 3 if it has left out tasks that name no student, and lists their types.
+    Exits with 3 if it has left out tasks that name no student, and lists their types; or
+    records in a cell that the school has left.
     """
     hint = prefix_hint(cluster, student)
     with advising_same_people():
@@ -82,9 +85,11 @@ def export_student(
     elif data.id_is_shared and not (school_id or same_people):  # as during an upgrade
         print_note(f"warning: several schools have a student {student}; --school exports one")
     note_uncertain(data.uncertain_tasks, student, "not exported")
+    for text in (former := check_former_cells(cluster, student, cells)):
+        print_note(f"not exported: {text}")
     if silent:
         raise UnavailableError(f"the audit log is not complete: no answer from {', '.join(silent)}")
-    if data.HasField("uncertain_tasks"):
+    if former or data.HasField("uncertain_tasks"):
         raise typer.Exit(INCOMPLETE)
 
 

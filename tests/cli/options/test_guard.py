@@ -37,6 +37,12 @@ ELSEWHERE = {
         "cli/test_roster_import.py::test_an_import_stops_for_a_problem_and_a_classroom_is_deleted"
     ),
     "peers invite --end": "e2e/test_joining.py::test_8_and_9_a_wrong_join_token_lets_nobody_in",
+    "classrooms forget-student --cells": (
+        "cli/test_schools.py::test_the_cell_that_a_school_has_left_hides_no_student"
+    ),
+    "classrooms export-student --cells": (
+        "cli/test_schools.py::test_the_cell_that_a_school_has_left_hides_no_student"
+    ),
     "schools move --cells": "cli/test_schools.py::test_a_token_stays_in_its_secure_cell",
     "schools move --json": "cli/test_schools.py::test_an_operator_moves_a_school",
     "schools move --leave-unmarked": "cli/test_schools.py::test_an_operator_moves_a_school",
