@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 import typer.core
 
 from gaia_grpc.common.failure_causes import main_line
+from gaia_grpc.common.task_parts import without_marks
 
 if TYPE_CHECKING:
     from google.protobuf.message import Message
@@ -151,7 +152,7 @@ def moment_text(at_ms: int) -> str:
 def bytes_text(value: bytes, length: int = 60) -> str:
     """Returns bytes as text if they are printable, otherwise as hex; cut to `length`."""
     try:
-        text = value.decode("utf-8")
+        text = without_marks(value).decode("utf-8")
     except UnicodeDecodeError:
         text = value.hex()
     if not text.isprintable():

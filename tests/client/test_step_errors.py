@@ -98,6 +98,12 @@ def test_a_huge_group_is_bounded_and_keeps_each_class():
     assert stored_and_loaded(group).subgroup(KeyError)
 
 
+def test_a_model_that_would_change_is_left_out_of_the_copy():
+    error = ValueError("refused")
+    error.login = pydantic.create_model("Login", pin=(pydantic.SecretStr, ...))(pin="1234")
+    assert not hasattr(stored_and_loaded(error), "login")
+
+
 def test_credentials_are_not_stored():
     error = ValueError("refused")
     error.api_key, error.headers = "dummy", [("x", "dummy")]

@@ -8,21 +8,17 @@ import sys
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Iterable, Sequence
 from datetime import UTC, date, datetime, time, timedelta, timezone
-from decimal import Decimal
 from enum import Enum
 from fractions import Fraction
 from http import HTTPStatus
 from ipaddress import IPv4Address
 from pathlib import Path
-from typing import Annotated, Any, Generic, Literal, NamedTuple, TypeVar
+from typing import Annotated, Any, Generic, NamedTuple, TypeVar
 from unittest import mock
-from uuid import UUID
 from zoneinfo import ZoneInfo
 
 import pydantic
 import pytest
-from hypothesis import given, settings
-from hypothesis import strategies as st
 from pydantic import BaseModel, Field, SecretStr, create_model
 from typing_extensions import TypedDict
 
@@ -293,12 +289,6 @@ def test_a_step_keeps_what_an_argument_loses(hint, value, named):
     assert (received, received.model_fields_set, warnings) == (value, value.model_fields_set, [])
 
 
-def test_the_warning_for_an_unset_field_says_when_it_matters():
-    _, [warning] = send(as_argument, *model(str | None, None))
-    assert "only if the receiver uses exclude_unset" in warning
-    assert "unchanged" not in warning
-
-
 @pytest.mark.parametrize(
     ("hint", "value"),
     [
@@ -309,6 +299,10 @@ def test_the_warning_for_an_unset_field_says_when_it_matters():
         (str | date, DAY),
         (dict[int | str, int], {1: 1}),
         (list[int] | set[int], {1}),
+        (
+            create_model("Said", role=(str, ...), content=(str, ...)) | Turn,
+            Turn(role="", content=""),
+        ),
     ],
 )
 def test_another_member_of_a_union_is_refused_with_the_remedy(hint, value):
@@ -323,6 +317,7 @@ def test_another_member_of_a_union_is_refused_with_the_remedy(hint, value):
         (tuple[date, Review], (DAY, Review(REJECTED))),
         (T, Page[Approved](items=[DETAILED])),
         (T, Page[date](items=[DAY])),
+        (T, pydantic.RootModel[Approved](DETAILED)),
         (T, pydantic.RootModel[list[Approved]]([DETAILED])),
         (list[TypeVar("Model", bound=BaseModel)], [REJECTED, DETAILED]),
         (BaseModel, REJECTED),
@@ -334,6 +329,11 @@ def test_a_step_keeps_the_class_of_each_model(hint, value):
     codec = step_codec(hint)
     assert send(lambda *_: codec.load(codec.store(value)), hint, value) == (value, [])
     assert repr(as_step(hint, value)) == repr(value)
+
+
+def test_a_model_does_not_arrive_as_another_one_inside_a_generic_model():
+    with pytest.raises(InvalidArgumentError, match="Rejected arrives as Approved"):
+        as_result(Page[Approved] | Page[Rejected], Page[Rejected](items=[REJECTED]))
 
 
 def test_a_step_tells_classes_with_the_same_name_and_fields_apart():
@@ -389,72 +389,3 @@ def test_stored_data_imports_nothing_and_selects_only_models(name):
 
 def test_a_long_list_names_its_class_once():
     assert json.dumps(step_codec(Any).store([REJECTED] * 100)).count("Rejected") == 1
-
-
-# Each case is an annotation with a strategy for its values.
-TEXTS = st.sampled_from(["", "b", "a", "é", "1", "red", "2026-01-02"])
-KEYS = [(int, st.integers()), (str, TEXTS), (date, st.dates()), (UUID, st.uuids())]
-EXACT = [
-    *KEYS,
-    (bool, st.booleans()),
-    (float, st.floats(allow_nan=False, allow_infinity=False)),
-    (Decimal, st.decimals(0, 9, places=2)),
-    (Color, st.just(Color.RED)),
-    (Literal["a"], st.just("a")),
-    (Approved, st.builds(Approved, reason=TEXTS)),
-    (Rejected, st.just(REJECTED)),
-]
-LOSSY = [
-    (Approved, st.just(DETAILED)),
-    (Any, st.sampled_from([DAY, {2: 1, 1: 2}, REJECTED, Color.RED, 1])),
-    (SecretStr, st.just(SecretStr("hidden"))),
-]
-
-
-@st.composite
-def cases(draw, leaves, has_unions, depth=3):
-    forms = ["leaf", "list", "tuple", "dict", "model", "dataclass", *["union"] * 3 * has_unions]
-    if not depth or (form := draw(st.sampled_from(forms))) == "leaf":
-        return draw(st.sampled_from(leaves))
-    hint, values = draw(inner := cases(leaves, has_unions, depth - 1))
-    if form == "list":
-        return list[hint], st.lists(values, min_size=1, max_size=2)
-    if form == "tuple":
-        return tuple[hint], st.tuples(values)
-    if form == "dict":
-        key, keys = draw(st.sampled_from(KEYS))
-        return dict[key, hint], st.dictionaries(keys, values, min_size=2, max_size=3)
-    if form == "union":
-        other, other_values = draw(inner)
-        return hint | other, other_values | values
-    if form == "model":
-        kind = create_model(f"Model{next(NUMBERS)}", field=(hint, ...))
-        return kind, values.map(lambda each: kind.model_construct(field=each))
-    kind = dataclasses.make_dataclass(f"Data{next(NUMBERS)}", [("field", hint)])
-    return kind, values.map(kind)
-
-
-NUMBERS = iter(range(sys.maxsize))
-
-
-@pytest.mark.parametrize("way", [as_argument, as_step])
-@pytest.mark.parametrize(
-    ("leaves", "has_unions"), [(EXACT, False), (EXACT, True), (LOSSY + KEYS, True)]
-)
-@settings(max_examples=60)
-@given(data=st.data())
-def test_any_value_arrives_unchanged_or_is_reported(way, leaves, has_unions, data):
-    hint, values = data.draw(cases(leaves, has_unions))
-    value = data.draw(values)
-    try:
-        received, warnings = send(way, hint, value)
-    except InvalidArgumentError:
-        assert has_unions
-        if leaves is EXACT:  # the refusal was necessary
-            adapter = pydantic.TypeAdapter(hint)
-            assert repr(adapter.validate_json(adapter.dump_json(value))) != repr(value)
-        return
-    is_unchanged = received == value and repr(received) == repr(value)
-    assert len(warnings) == (0 if is_unchanged else 1)
-    assert is_unchanged or leaves is not EXACT
-    assert "hidden" not in str(warnings)

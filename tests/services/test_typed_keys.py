@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 from gaia.task.v1 import task_pb2
-from pydantic import create_model
+from pydantic import BaseModel, create_model
 
-from gaia_grpc.app import App
+from gaia_grpc.app import App, Mailbox
 from gaia_grpc.client import JSON, Client, Worker
 from gaia_grpc.errors import AlreadyExistsError
 from tests.support.served_peer import TIMEOUT_S
@@ -50,6 +50,35 @@ async def test_a_key_ignores_the_order_that_the_task_keeps(client):
         assert (await book.enqueue(PAGES, idempotency_key="old")).task_id == old
         with pytest.raises(AlreadyExistsError):
             await book.enqueue({**PAGES, 1: "other"}, idempotency_key="new")
+
+
+class Update(BaseModel):
+    name: str | None = None
+    address: str | None = None
+
+
+async def test_a_partial_update_repeats_a_key_or_message_with_all_its_fields(client):
+    app, edits, update = App(), Mailbox("edits", Update), Update(name="Ana")
+    whole = b'{"address":null,"name":"Ana"}'
+
+    @app.flow("edit")
+    async def edit(first: Update) -> list[list[str]]:
+        updates = [first, await edits.next(timeout=86_400), await edits.next(timeout=86_400)]
+        return [sorted(each.model_fields_set) for each in updates]
+
+    await app.register(worker := Worker(client, name="w"))
+    old = await client.tasks.enqueue("edit", whole, idempotency_key="old")
+    assert (await edit.enqueue(update, idempotency_key="old")).task_id == old.task_id
+    handle = await edit.enqueue(update, idempotency_key="new")
+    again = await client.tasks.enqueue("edit", whole, idempotency_key="new")
+    assert again.task_id == handle.task_id
+    await client.tasks.send_message(handle.task_id, "edits", whole, message_id="old")
+    for message_id in "old", "new", "new":
+        await handle.send(edits, update, message_id=message_id)
+    with pytest.raises(AlreadyExistsError):
+        await handle.send(edits, Update(name="Ben"), message_id="old")
+    async with worker:
+        assert await handle.result(timeout=TIMEOUT_S) == [["name"], ["address", "name"], ["name"]]
 
 
 async def deploy(client, calls, model, map_name="ask", **defaults):

@@ -6,6 +6,7 @@ import asyncio
 import hashlib
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from functools import partial
 from itertools import islice
 from typing import Any, Generic, TypedDict, TypeVar, Unpack, cast
 
@@ -25,7 +26,7 @@ from gaia_grpc.client._typed.replay._run import WAIT_IS_MISPLACED, current_run, 
 from gaia_grpc.client._typed.stand_ins._dry_run import DryChildren
 from gaia_grpc.client._typed.stand_ins._local import run_locally
 from gaia_grpc.client._typed.values._codec import Use
-from gaia_grpc.client._typed.values._idempotency import enqueue_spec, ignore_dict_order
+from gaia_grpc.client._typed.values._idempotency import enqueue_spec, ignore_dict_order, send_value
 from gaia_grpc.client._typed.values._stored_handles import StorableHandle, declared_tasks
 from gaia_grpc.client._typed.waits._children import MAX_BATCH_TASKS, Children, refused_argument
 from gaia_grpc.client.calls._arguments import Seconds, check_argument
@@ -139,14 +140,14 @@ class TaskHandle(StorableHandle, Generic[R]):
     def _send(
         self, signal: Signal[A] | Mailbox[A], value: A, message_id: str
     ) -> Callable[[Client], Awaitable[object]]:
-        data = encode_signal(signal, value)
+        data, address = encode_signal(signal, value), (self.task_id, signal.name)
         if isinstance(signal, Mailbox):
-            return lambda client: client.tasks.send_message(
-                self.task_id, signal.name, data, message_id=message_id
+            return lambda client: send_value(
+                partial(client.tasks.send_message, *address, message_id=message_id), data
             )
         if message_id:
             raise InvalidArgumentError("message_id is for a Mailbox; a signal has one value")
-        return lambda client: client.tasks.send_signal(self.task_id, signal.name, data)
+        return lambda client: send_value(partial(client.tasks.send_signal, *address), data)
 
     async def send(self, signal: Signal[A] | Mailbox[A], value: A, *, message_id: str = "") -> None:
         """Gives the flow a value, also before it waits. A mailbox takes each `message_id` once.

@@ -3,7 +3,9 @@
 _codec.py           JSON by a type annotation
 _annotations.py     reads type annotations
 _changes.py         compares a value with what its receiver would get
-_idempotency.py     makes an idempotency key ignore the order of dicts
+_shapes.py          knows the keys that each class reads, and refuses a renamed field
+_unset.py           marks the unset fields of models in the JSON
+_idempotency.py     makes keys ignore those marks, and the order of dicts
 _step_values.py     stores the value of a step
 _zones.py           stores the time zones in it
 _stored_handles.py  stores a handle as such a value

@@ -54,7 +54,8 @@ def classes_in(hint: Any) -> list[type]:
     """Returns `list` and `Essay` for `list[Essay]`."""
     origins = [get_origin(each) or each for each in _parts(hint)]
     kinds = [each for each in origins if isinstance(each, type)]
-    return [*kinds, *map(without_parameters, kinds)]
+    typed_dicts = [dict for each in kinds if issubclass(each, dict)]  # whose values are plain dicts
+    return [*kinds, *map(without_parameters, kinds), *typed_dicts]
 
 
 def has_generic_model(hint: Any) -> bool:

@@ -66,10 +66,8 @@ class Changes:
         """The loss in which a value arrives as another member of its union."""
         self.has_other_model = False
         """Whether a model arrives as another class."""
-        self.has_unset_fields = False
-        """Whether unset fields of a model arrive as set."""
-        self.set_to_none: set[str] = set()
-        """Those of them that would delete something in a partial update."""
+        self.unset: dict[int, set[str]] = {}
+        """The unset fields that arrive as set, by the `id` of the received model."""
         self.has_ordered_dict = False
         """Whether the value has a dict with several keys."""
         self.reordered_dicts: set[str] = set()
@@ -139,10 +137,10 @@ class Changes:
                 self._note(self.wrong, loss, _remedy(sent))
             elif are_different_members(hint, old, new):
                 self.wrong_member = loss
+            elif new not in _BUILT_IN:
+                self._note(self.dropped if is_base else self.wrong, loss, DECLARE)
             elif not is_base:
                 self._doubt(loss)
-            elif new not in _BUILT_IN:
-                self._note(self.dropped, loss, DECLARE)
         return is_base
 
     def _compare_with_json(self, sent: Any, received: Any, field: _Field) -> None:
@@ -181,10 +179,8 @@ class Changes:
         for name, value in (sent.__pydantic_private__ or {}).items():
             if not _is_equal(value, getattr(received, name, _MISSING)):
                 self._doubt(f"{_Field(kind, name)} is lost")
-        for name in received.model_fields_set - sent.model_fields_set:
-            self.has_unset_fields = True
-            if old.get(name, _MISSING) is None:
-                self.set_to_none.add(f"{_Field(kind, name)} is unset, and arrives set to None")
+        if names := received.model_fields_set - sent.model_fields_set:
+            self.unset[id(received)] = names
 
     def _compare_items(
         self, sent: Collection[Any], received: Collection[Any], field: _Field

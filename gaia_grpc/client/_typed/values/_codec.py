@@ -7,10 +7,11 @@ import inspect
 import json
 import re
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import fields as dataclass_fields
 from dataclasses import is_dataclass
 from enum import Enum, auto
-from functools import lru_cache, partial, reduce
+from functools import cached_property, lru_cache, partial, reduce
 from operator import or_
 from types import UnionType
 from typing import Annotated, Any, TypeVar, get_args, get_origin
@@ -18,25 +19,23 @@ from typing import Annotated, Any, TypeVar, get_args, get_origin
 import pydantic
 from google.protobuf import json_format
 from google.protobuf.message import Message
-from pydantic_core import to_json
+from pydantic_core import from_json, to_json
 
 from gaia_grpc.client._typed.values._annotations import annotation_of
 from gaia_grpc.client._typed.values._changes import KEEP_FIELD, Changes, ExplicitChanges
+from gaia_grpc.client._typed.values._shapes import MAX_NAMED_FIELDS, Shapes
+from gaia_grpc.client._typed.values._unset import apply_marks, with_marks, without_unset
 from gaia_grpc.client.attempts import LOG
 from gaia_grpc.client.codecs import JSON
+from gaia_grpc.common.task_parts import has_marks, without_marks
 from gaia_grpc.errors import ConfigError, InvalidArgumentError, TaskOutcomeError, UndecodableError
 
 SHORT_FINGERPRINT_DIGITS = 4
-MAX_NAMED_FIELDS = 5
 MAX_REPORTED_LOSSES = 100
 """For one annotation or function."""
 NOT_FINITE = "the value has a float that is inf or nan, which JSON lacks; use None or a text for it"
 TOO_DEEP = "the value is nested too deeply to be read; flatten it to fewer than 200 levels"
 _LOSS = "%s does not arrive unchanged: %s"
-_UNSET_WARNING = (
-    "in %s, %s. This matters only if the receiver uses exclude_unset or model_fields_set. "
-    "Pass None explicitly to avoid this warning"
-)
 _CONFIG = pydantic.ConfigDict(ser_json_bytes="base64", val_json_bytes="base64")
 _compact_encoder = partial(
     json.JSONEncoder, ensure_ascii=False, allow_nan=False, separators=(",", ":")
@@ -64,19 +63,27 @@ class TypedCodec:
         wrapped: Any = tuple.__class_getitem__(_with_protobuf(hint))
         self._adapter = pydantic.TypeAdapter[tuple[Any]](wrapped, config=_CONFIG)
 
+    @cached_property
+    def _shapes(self) -> Shapes:
+        return Shapes(self._adapter.core_schema)
+
     def encode(self, value: Any, /, use: Use = Use.ARGUMENT) -> bytes:
         """Refuses what would change. Keys are sorted, unless the value has a dict."""
         plain = self.dump(value)
         try:  # `to_json` is faster than `json`, but keys compare the bytes that `json` writes
-            changes = Changes(value, self.decode(to_json(plain)), self.hint)
+            copy = self.decode(to_json(plain))
+            changes = Changes(value, copy, self.hint)
         except Exception as error:  # a validator may raise anything
             data = ordered_json(plain)
             if use is Use.STORED:
                 return data
             raise unreadable(error) from None
-        data = ordered_json(plain) if changes.has_ordered_dict else _encode(_SORTING, plain)
+        encoder = _ORDERED if changes.has_ordered_dict else _SORTING
+        data = _encode(encoder, plain)
         if use is not Use.STORED:
             report(changes, self.name, use)
+        if changes.unset:
+            return with_marks(copy, plain, changes.unset, self._shapes, encoder)
         return data
 
     def dump(self, value: Any, *, exclude_defaults: bool = False, checks_types: bool = True) -> Any:
@@ -99,17 +106,41 @@ class TypedCodec:
             raise InvalidArgumentError(f"{text}; check {fields}" if fields else text) from None
 
     def decode(self, data: bytes, /) -> Any:
+        """Lets pydantic do the work if it can: a walk through the value costs more than reading."""
+        shapes = self._shapes
+        needs_walk = shapes.needs_check and not shapes.can_forbid
+        if has_marks(data) and not needs_walk and (short := without_unset(data, shapes)):
+            with suppress(pydantic.ValidationError):
+                return self._read(short, forbids=shapes.needs_check)
         try:
-            return self._adapter.validate_json(b"[%b]" % (data or b"null"))[0]
+            value = self._read_and_check(data or b"null")
         except pydantic.ValidationError as error:
             raise self._undecodable(error) from None
+        if has_marks(data):
+            apply_marks(value, data, shapes)
+        return value
 
-    def validate(self, value: Any) -> Any:
+    def _read_and_check(self, data: bytes) -> Any:
+        if not self._shapes.needs_check:
+            return self._read(data)
+        if self._shapes.can_forbid:
+            with suppress(pydantic.ValidationError):
+                return self._read(data, forbids=True)
+        value = self._read(data)
+        self._shapes.check_all(value, from_json(b"[%b]" % data)[0])
+        return value
+
+    def _read(self, data: bytes, *, forbids: bool = False) -> Any:
+        return self._adapter.validate_json(b"[%b]" % data, extra="forbid" if forbids else None)[0]
+
+    def validate(self, plain: Any) -> Any:
         """Like `decode`, for parsed JSON with models in it. Models that fit stay as they are."""
         try:
-            return self._adapter.validate_python((value,), strict=False)[0]
+            value = self._adapter.validate_python((plain,), strict=False)[0]
         except pydantic.ValidationError as error:
             raise self._undecodable(error) from None
+        self._shapes.check_all(value, plain)
+        return value
 
     def _undecodable(self, error: pydantic.ValidationError) -> UndecodableError:
         if (first := error.errors()[0])["type"] == "json_invalid" and "recursion" in first["msg"]:
@@ -119,7 +150,8 @@ class TypedCodec:
     def differences(self, value: Any, data: bytes, *, checks_dict_order: bool) -> list[str]:
         """Is empty if `data` is this value, as a program with other defaults has encoded it."""
         try:
-            earlier, now = self.decode(data), self.decode(self.encode(value, Use.STORED))
+            earlier = self.decode(without_marks(data))
+            now = self.decode(without_marks(self.encode(value, Use.STORED)))
         except UndecodableError as error:
             return [error.message]
         if now != earlier:
@@ -194,15 +226,13 @@ def report(changes: Changes, subject: str, use: Use) -> None:
         raise InvalidArgumentError(_LOSS % (subject, "; ".join([*named, *remedies])))
     if tolerated := changes.doubtful.union(changes.dropped):
         _warn_once(subject, tolerated)
-    if changes.set_to_none:
-        _warn_once(subject, changes.set_to_none, _UNSET_WARNING)
 
 
-def _warn_once(subject: str, losses: set[str], text: str = _LOSS) -> None:
+def _warn_once(subject: str, losses: set[str]) -> None:
     known = _reported_losses(subject)
     if (new := losses - known) and len(known) < MAX_REPORTED_LOSSES:
         known.update(new)
-        LOG.warning(text, subject, "; ".join(sorted(new)))
+        LOG.warning(_LOSS, subject, "; ".join(sorted(new)))
 
 
 @lru_cache(maxsize=1_024)

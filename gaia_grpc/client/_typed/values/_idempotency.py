@@ -1,11 +1,15 @@
-"""Makes an idempotency key ignore the order of dicts, although peers compare bytes."""
+"""Makes keys ignore the order of dicts and which fields are unset, although peers compare bytes."""
 
 from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
 
 from gaia.task.v1.task_pb2 import NewTask, Task
 
 from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import JSON
+from gaia_grpc.common.task_parts import has_marks, without_marks
+from gaia_grpc.errors import AlreadyExistsError
 
 
 def ignore_dict_order(spec: NewTask) -> NewTask:
@@ -15,6 +19,16 @@ def ignore_dict_order(spec: NewTask) -> NewTask:
         if with_sorted_keys != spec.payload:
             spec.payload, spec.ordered_payload = with_sorted_keys, spec.payload
     return spec
+
+
+async def send_value(send: Callable[[bytes], Awaitable[object]], data: bytes) -> object:
+    """Sends a signal or message. It repeats one that is stored with the same fields, all set."""
+    try:
+        return await send(data)
+    except AlreadyExistsError:
+        if not has_marks(data):
+            raise
+    return await send(without_marks(data))
 
 
 async def enqueue_spec(client: Client, spec: NewTask) -> Task:

@@ -6,6 +6,7 @@ A layout describes a piece of JSON. All its keys are optional:
     origin       `Page` for `Page[Essay]`, if that will do in a process without the latter
     types        a checksum of its fields' types, which tells classes of the same name apart
     unset        its unset fields
+    root         the layout of the model that is the content of a `RootModel`
     unvalidated  true if only `model_construct` restores it: providers' SDKs validate no response
     metadata     its `SDK_METADATA`
     parts        the layouts of its fields or items; `at` lists the keys or indexes of each
@@ -18,6 +19,7 @@ import math
 import zlib
 from collections import deque
 from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from typing import Any, TypeAlias
 
 from pydantic import BaseModel, RootModel
@@ -31,6 +33,7 @@ from gaia_grpc.client._typed.values._classes import (
     loaded_classes,
     without_parameters,
 )
+from gaia_grpc.client._typed.values._shapes import Shapes
 from gaia_grpc.errors import UndecodableError
 
 Layout: TypeAlias = dict[str, Any]
@@ -56,8 +59,12 @@ class Models:
         if not isinstance(value, BaseModel):
             return plain, self._describe_parts(value, plain)
         plain = _dump(value)
+        layout: Layout = {"class": self._remember(type(value))}
         content = value.root if isinstance(value, RootModel) else value
-        layout = {"class": self._remember(type(value)), **self._describe_parts(content, plain)}
+        if content is not value and isinstance(content, BaseModel):
+            plain, layout["root"] = self.describe(content, plain)
+        else:
+            layout |= self._describe_parts(content, plain)
         if not has_unique_name(without_parameters(type(value))):
             layout["types"] = _types_checksum(type(value))
         if (
@@ -108,12 +115,17 @@ class Models:
         kind = self._find(layout, plain)
         if imports_on_validation(kind):
             raise UndecodableError(f"{kind.__name__} has an ImportString, and needs an annotation")
+        if "root" in layout:
+            return kind.model_validate(self.restore(plain, layout["root"]), strict=False)
         if layout.get("unvalidated"):
             model = _construct(kind, plain)
         elif "parts" in layout:
             model = kind.model_validate(plain, strict=False)
         else:
             model = kind.model_validate_json(to_json(plain))
+        is_whole = layout.get("unvalidated") and plain.keys() <= field_names(kind).keys()
+        if not is_whole and "extra" not in kind.model_config:
+            _shapes_of(kind).check_all(model, plain)
         model.model_fields_set.difference_update(layout.get("unset", ()))
         metadata = layout.get("metadata", {})
         vars(model).update({name: metadata[name] for name in SDK_METADATA if name in metadata})
@@ -136,6 +148,11 @@ class Models:
             ] or kinds
             return min(kinds, key=lambda kind: len(field_names(kind).keys() ^ plain.keys()))
         return kinds[0]
+
+
+@lru_cache(maxsize=1_024)
+def _shapes_of(kind: type[BaseModel]) -> Shapes:
+    return Shapes(kind.__pydantic_core_schema__)
 
 
 def _types_checksum(kind: type[BaseModel]) -> int:

@@ -20,6 +20,7 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
+from gaia_grpc.client._typed.values._changes import Changes
 from gaia_grpc.client._typed.values._classes import class_name, loaded_classes
 from gaia_grpc.client._typed.values._error_parts import (
     Problem,
@@ -77,14 +78,15 @@ class _ErrorWriter:
         return stored | {key: part for key, part in parts.items() if part}
 
     def _models(self, attributes: dict[str, Any]) -> dict[str, str]:
-        """Returns the models that fit and have no secret."""
+        """Returns the models that fit, have no secret, and can be restored."""
         kept = {}
         for name, value in attributes.items():
             if isinstance(value, BaseModel):
                 with suppress(Exception):  # a serializer may raise anything
                     plain, layout = Models(()).describe(value, None)
                     text = json.dumps([plain, layout], ensure_ascii=False, separators=(",", ":"))
-                    if len(text) <= self._characters_left and _simple(plain) == plain:
+                    fits = len(text) <= self._characters_left and _simple(plain) == plain
+                    if fits and not Changes(value, Models(()).restore(*json.loads(text))).wrong:
                         kept[name] = text
                         self._characters_left -= len(text)
         return kept

@@ -77,7 +77,7 @@ class StepCodec:
                 raise
             return entry, self._changes(value, entry)
         is_response = isinstance(value, BaseModel) and vars(value).keys() & SDK_METADATA
-        is_incomplete = changes.losses or changes.has_unset_fields or is_response
+        is_incomplete = changes.losses or changes.unset or is_response
         if is_incomplete and not changes.has_iterator:  # which can't be read again
             return self._improve(value, entry, changes)
         return entry, changes
