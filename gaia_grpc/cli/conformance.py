@@ -87,7 +87,7 @@ def conformance(
             print_table(header, map(_row, programs), "")
         for program in programs:
             _explain(program)
-    return int(any(each.broken for each in programs))
+    return int(any(each.broken or each.untested for each in programs))
 
 
 def _tell(step: str) -> None:
@@ -101,6 +101,7 @@ def _described(program: Program) -> dict[str, object]:
         "pauseSeconds": program.pauses_s,
         "rates": program.rates,
         "brokenRules": program.broken,
+        "notTested": program.untested,
     }
 
 
@@ -110,8 +111,14 @@ def _row(program: Program) -> tuple[str, ...]:
         program.command,
         "{:.1f} s in {}".format(*max(pauses)) if pauses else "",
         f"{min(program.rates.values()):.0%}" if program.rates else "",
-        f"broke: {', '.join(program.broken)}" if program.broken else "passed",
+        _verdict(program),
     )
+
+
+def _verdict(program: Program) -> str:
+    if program.broken:
+        return f"broke: {', '.join(program.broken)}"
+    return f"not tested: {', '.join(program.untested)}" if program.untested else "passed"
 
 
 def _explain(program: Program) -> None:
@@ -123,4 +130,9 @@ def _explain(program: Program) -> None:
     ]
     if lines:
         lines += [f"  | {line}" for line in program.last_errors()]
+    lines += [
+        f"error: `{program.command}` was not tested with {fault}: {reason}."
+        for fault, reason in program.untested.items()
+    ]
+    if lines:
         print(*map(printable, lines), sep="\n", file=sys.stderr)

@@ -45,10 +45,17 @@ NO_DEADLINES_OR_KEEPALIVE = {
     ", timeout=deadline_s": "",
     "list(OPTIONS.items())": '[("grpc.max_reconnect_backoff_ms", 1000)]',
 }
-NEW_SEQUENCE_FOR_EACH_RETRY = {
-    "batch.sent_at_ms = now_ms()": "batch.sequence += 1",
-    # After a lost response, gRPC would resend the same request before the sender's own retry.
-    "OPTIONS = {": 'OPTIONS = {"grpc.enable_retries": 0,',
+NEW_SEQUENCE_FOR_EACH_RETRY = {"batch.sent_at_ms = now_ms()": "batch.sequence += 1"}
+PRINTS_BEFORE_IT_SENDS = {
+    "for line in sys.stdin:": """import queue, threading
+lines = queue.Queue()
+def read():
+    for line in sys.stdin:
+        print(1, flush=True)
+        lines.put(line)
+threading.Thread(target=read).start()
+for line in iter(lines.get, None):""",
+    "print(batch.sequence,": 'print("stored",',
 }
 SPOILT = [
     ("failover", "worker", NO_DEADLINES_OR_KEEPALIVE),
@@ -145,7 +152,7 @@ def test_the_examples_pass_and_spoilt_ones_fail(tmp_path):
     expected = {(role, f"examples/run {each} {role}"): [] for each in LANGUAGES for role in ROLES}
     spoilt = {
         (role, spoil(tmp_path / rule, role, changes)): [rule]
-        for rule, role, changes in few(SPOILT, 3)
+        for rule, role, changes in few(SPOILT, 4)
     }
     # The rules are judged alike on each transport.
     plans = dict(zip(few(TRANSPORTS, 1), (expected | spoilt, expected), strict=False))
@@ -161,6 +168,7 @@ def test_the_examples_pass_and_spoilt_ones_fail(tmp_path):
             report(f"{transport}, {each['command']}: pauses {pauses} s, rates {rates}")
         broken = {(each["role"], each["command"]): list(each["brokenRules"]) for each in programs}
         assert broken == expected, done.stderr
+        assert not any(each["notTested"] for each in programs), done.stderr
         assert ('broke the rule "failover": in freeze-' in done.stderr) == has_spoilt
         assert list(programs[0]["pauseSeconds"]) == [*USUAL_FAULTS, NO_ROUTE]
 
@@ -253,8 +261,29 @@ def test_a_worker_that_parses_with_int_passes_unless_it_drops_a_refused_result(t
     changes = {"parses": parses, "trims": trims, "drops": parses | DROPS_REFUSED[2]}
     workers = [f"--worker={spoil(tmp_path / name, 'worker', changes[name])}" for name in changes]
     done = run_conformance(workers, TRANSPORTS[0], [REFUSE_RESULT])
-    broken = [list(each["brokenRules"]) for each in json.loads(done.stdout)["programs"]]
-    assert broken == [[], [], ["refusal"]], done.stderr[-5000:]
+    programs = json.loads(done.stdout)["programs"]
+    verdicts = [(list(each["brokenRules"]), list(each["notTested"])) for each in programs]
+    assert verdicts == [([], []), ([], [REFUSE_RESULT]), (["refusal"], [])], done.stderr[-5000:]
+
+
+@pytest.mark.long
+@pytest.mark.timeout(TIMEOUT_S)
+def test_a_sender_that_counts_twice_fails_and_one_that_awaits_no_response_is_not_tested(tmp_path):
+    spoilt = spoil(tmp_path / "renumbers", "sender", NEW_SEQUENCE_FOR_EACH_RETRY)
+    hasty = spoil(tmp_path / "hasty", "sender", PRINTS_BEFORE_IT_SENDS)
+    done = run_conformance([f"--sender={spoilt}", f"--sender={hasty}"], TRANSPORTS[0], FAULTS[:1])
+    programs = json.loads(done.stdout)["programs"]
+    assert list(programs[0]["brokenRules"]) == ["sequence"], done.stderr
+    assert [list(each["notTested"]) for each in programs] == [[], ["lose-responses"]]
+
+
+def test_a_program_that_meets_no_fault_is_not_tested(monkeypatch, capsys):
+    monkeypatch.setattr(_run, "_run_on_new_cluster", lambda *_, **__: None)
+    assert main(["conformance", "--worker", "true", "--only", SLOW_UPLOAD]) == 0
+    assert main(["conformance", "--sender", "true", "--only", SLOW_UPLOAD]) == 1
+    output, errors = capsys.readouterr()
+    assert f"not tested: {SLOW_UPLOAD}" in output
+    assert "only workers" in errors
 
 
 @pytest.mark.parametrize(

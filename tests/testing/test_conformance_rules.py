@@ -7,10 +7,10 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.testing._conformance._programs import Program
 from gaia_grpc.testing._conformance._run import Course
-from gaia_grpc.testing._conformance._work import OVERSIZED, SPACED, Work
+from gaia_grpc.testing._conformance._work import FITTING, OVERSIZED, SPACED, Work
 
 FAILS, DROPS = ("FAILED", "ATTEMPT_FAILED"), ("FAILED", "CLAIM_EXPIRED")
-TRIMS = ("COMPLETED", "COMPLETED")
+TRIMS, ECHOES = ("COMPLETED", "COMPLETED"), ("COMPLETED", "COMPLETED", "echo")
 
 
 class ScriptedWork(Work):
@@ -30,7 +30,8 @@ class ScriptedWork(Work):
     def wait(self, has_ended):
         for task in self.stored:
             if not has_ended():
-                state, event = self.ends[task.payload]
+                state, event, *echoes = self.ends.get(task.payload, ECHOES)
+                task.result = b"slept " + (task.payload if echoes else b"1")
                 task.state = f"TASK_STATE_{state}"
                 task.history.add(kind=f"TASK_EVENT_KIND_{event}")
 
@@ -51,3 +52,22 @@ def test_a_worker_must_fail_both_tasks_but_may_trim_the_spaces(tmp_path, oversiz
     Course._refuse_results(SimpleNamespace(_work=work, _wait=work.wait))
     work.check_tasks(worker)
     assert sorted(worker.broken) == rules
+
+
+@pytest.mark.parametrize(
+    ("ends", "is_tested"),
+    [
+        ((FAILS, ECHOES), True),
+        ((ECHOES, TRIMS), True),
+        ((FAILS, FAILS), False),
+        ((FAILS, TRIMS), False),
+    ],
+)
+def test_a_worker_is_tested_only_if_it_sends_a_result_that_just_fits(tmp_path, ends, is_tested):
+    worker = Program("worker", "true", "worker-1", tmp_path)
+    work = ScriptedWork(
+        worker, {OVERSIZED: FAILS, SPACED: FAILS, **dict(zip(FITTING, ends, strict=True))}
+    )
+    Course._refuse_results(SimpleNamespace(_work=work, _wait=work.wait))
+    work.check_tasks(worker)
+    assert (worker.broken, list(worker.untested)) == ({}, [] if is_tested else ["refuse-result"])

@@ -59,9 +59,9 @@ class Lines:
                 self._network.heal(name, port)
             self._network.accept(port)
 
-    def lose_responses(self) -> None:
+    def lose_responses(self, names: Sequence[str]) -> None:
         for port in map(_port, self._node_ids):
-            for name in self._names:
+            for name in names:
                 self._network.lose(port, name)
 
     @contextmanager

@@ -58,6 +58,8 @@ class Program:
         self.rates: dict[str, float] = {}
         self.broken: dict[str, str] = {}
         """The first evidence for each broken rule."""
+        self.untested: dict[str, str] = {}
+        """The reason for each chosen fault that has not reached it."""
         self.credentials = folder / f"{name}.json"
         """Its file for a secure cluster."""
         self._output, self._errors = folder / f"{name}.out", folder / f"{name}.err"
