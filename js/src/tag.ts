@@ -24,6 +24,8 @@ const first = document.currentScript as HTMLScriptElement | null;
 /** The attributes of each tag when it was read. Some sites change a tag in place. */
 const seen = new WeakMap<HTMLScriptElement, string>();
 let last: Options = { url: "", pass: "" };
+/** The tag that `last` has its pass from. */
+let passTag: HTMLScriptElement | undefined;
 /** Whether the tags leave the pass to the address. */
 let isLaunched = true;
 /** Whether the tab has kept the pass of this page. */
@@ -101,10 +103,16 @@ function readTag(tag: HTMLScriptElement): void {
   if (seen.get(tag) === attributes) return;
   seen.set(tag, attributes);
   const given = passUrl ? askingAt(passUrl) : pass;
-  // A tag without a pass says nothing about who is there.
-  if (given === undefined) last.url ||= url;
-  else {
+  if (given === undefined) {
+    last.url ||= url;
+    // Beside the tag with the pass, it says nothing. In its place, the student may have left.
+    const replacesPass = passTag && (passTag === tag || !passTag.isConnected);
+    if (!replacesPass || followed !== last.pass) return;
+    if (!backend) last.pass = "";
+    Gaia.start();
+  } else {
     last = { url, pass: given };
+    passTag = tag;
     backend = passUrl ?? "";
     isLaunched = false;
     Gaia.start();

@@ -406,6 +406,22 @@ async def test_gaia_follows_the_tags_of_a_site_that_changes_pages_in_place(lesso
     assert len(sources) == 1
 
 
+@pytest.mark.parametrize("way", ["data-pass", "data-pass-url"])
+async def test_a_tag_without_a_pass_signs_out_the_student_whose_tag_it_replaces(lesson, way):
+    given = await lesson.get_pass(lesson.ana)
+    backend = lesson.serve(given, "text/plain")
+    tag = lesson.tag(f'{way}="{backend if way.endswith("url") else given}"')
+    page = await lesson.visit(lesson.serve(f"<body>{tag}"))
+    change = "(html) => { document.body.%s(new Range().createContextualFragment(html)); %s }"
+    await page.evaluate(change % ("append", "gaia.correct()"), lesson.tag())
+    await flush(page)
+    lesson.files[backend.removeprefix(lesson.origin)] = "text/plain", None
+    await page.evaluate(change % ("replaceChildren", "gaia.help()"), lesson.tag())
+    await page.wait_for_function("gaia.problem || gaia.counters.acknowledged === 2")
+    assert await page.evaluate("gaia.problem") == "NO_PASS"
+    assert await lesson.counts(lesson.ana) == {"correct": 1}
+
+
 async def test_a_page_that_comes_into_sight_asks_who_is_there_and_nobodys_work_is_lost(lesson):
     address = lesson.serve(await lesson.get_pass(lesson.ana), "text/plain")
     path = address.removeprefix(lesson.origin)
