@@ -13,16 +13,22 @@ import json
 import re
 import secrets
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from gaia.access.v1 import access_pb2
 
-from gaia_grpc.client import Client
+from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
+from gaia_grpc.client.resources import Consistency
 from gaia_grpc.common.bounded import parse_json, read_small
 from gaia_grpc.common.ids import SIGNED_IN
 from gaia_grpc.common.private_files import create_once, narrow
-from gaia_grpc.errors import ConfigError, UnauthenticatedError
+from gaia_grpc.errors import (
+    ConfigError,
+    OutcomeUnknownError,
+    UnauthenticatedError,
+    UnavailableError,
+)
 
 TEACHER = "teacher"
 OPERATOR = "operator"
@@ -32,6 +38,8 @@ ROLES = (TEACHER, OPERATOR)
 MIN_TOKEN_LENGTH = 16
 TOKEN = re.compile(r"[\w-]{16,128}", re.ASCII)
 ASK_TIMEOUT_S = 5.0
+BRIEF_TIMEOUT_S = 1.0
+"""For a peer that may hang, and for a majority that is probably lost."""
 ROLES_OF_PAGES = {
     access_pb2.ROLE_TEACHER: TEACHER,
     access_pb2.ROLE_OPERATOR: OPERATOR,
@@ -53,20 +61,44 @@ class Visitor:
     only_reads: bool = False
     signed_in: bool = False
     """Whether the token comes from a sign-in or an LMS, so that its owner may end it."""
+    only_status: bool = False
+    """Whether only a single peer has accepted the token, as it does for `gaia status`. That peer
+    may have missed a revocation, so the visitor gets nothing but the status."""
 
 
-async def ask_who(client: Client, token: str) -> Visitor | None:
+async def ask_who(client: Client, token: str, *, is_stopped: bool = False) -> Visitor | None:
     """Returns whose token it is in a secure cluster; None if its owner has no page.
 
-    Raises `UnavailableError` if no peer answers.
+    `is_stopped` says that the cluster takes no writes. Raises `UnavailableError` or
+    `OutcomeUnknownError` if no peer answers, or no majority for a token that is no operator's.
     """
     if not TOKEN.fullmatch(token):
         return None
     try:
+        timeout_s = BRIEF_TIMEOUT_S if is_stopped else ASK_TIMEOUT_S
+        return await _ask(client, token, LINEARIZABLE, timeout=timeout_s)
+    except (UnavailableError, OutcomeUnknownError):
+        visitor = await _ask(
+            client, token, LOCAL, timeout=ASK_TIMEOUT_S, attempt_timeout=BRIEF_TIMEOUT_S
+        )
+        if visitor is None or visitor.role != OPERATOR:
+            raise
+        return replace(visitor, only_status=True)
+
+
+async def _ask(
+    client: Client,
+    token: str,
+    consistency: Consistency,
+    timeout: float,
+    attempt_timeout: float | None = None,
+) -> Visitor | None:
+    try:
         answer = await client_of(client, token).call(
             lambda peer: peer.access.GetPrincipal,
-            access_pb2.GetPrincipalRequest(),
-            timeout=ASK_TIMEOUT_S,
+            access_pb2.GetPrincipalRequest(consistency=consistency),
+            timeout=timeout,
+            attempt_timeout=attempt_timeout,
         )
     except UnauthenticatedError:
         return None

@@ -21,6 +21,7 @@ from gaia_grpc.web.messages import MAX_TEXT, Request
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics import imports, own_classes, results, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question
+from gaia_grpc.web.topics.apps import list_apps
 from gaia_grpc.web.topics.failures import requeue_group
 from gaia_grpc.web.topics.lessons import export_lessons, read_latest
 from gaia_grpc.web.topics.links import issue_links, read_address
@@ -208,4 +209,5 @@ OPERATOR_ACTIONS: Mapping[str, Action] = {
     "pause": _pause,
     "resume": _resume,
     "transfer": _transfer,
+    "list_apps": list_apps,
 }

@@ -66,7 +66,10 @@ class Site:
         if self._tokens is not None:
             visitor = self._tokens.identify(token)
         else:
-            visitor = await ask_who(self.cells.own.client, token)
+            own = self.cells.own
+            state = own.pulse.state()
+            is_stopped = state["live"] and not state["writable"]
+            visitor = await ask_who(own.client, token, is_stopped=is_stopped)
         return None if visitor and visitor.role != TEACHER and room.is_outside() else visitor
 
     def enter(self) -> None:

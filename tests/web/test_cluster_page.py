@@ -15,6 +15,7 @@ from playwright.async_api import expect
 from gaia_grpc.client import Client, Fail, Pause, Usage, Worker, current_job, task_filter
 from gaia_grpc.client._worker._hold import Hold
 from gaia_grpc.client.task_specs import new_task
+from gaia_grpc.errors import FailedPreconditionError
 from tests.support.failed_flow import fail_flow
 from tests.support.served_peer import eventually
 from tests.support.waiting_flow import start_waiting_flow
@@ -30,7 +31,8 @@ UNSERVED = """async () => {
     const type = (taskType, ms, more) =>
         ({ taskType, pending: "11", nextAvailableTime: new Date(now.value - ms), ...more });
     const types = [type("left", 96e4), type("new", 2e4), type("served", 2e6, { claimed: "1" })];
-    const found = concerns({ types }, null, { limits: new Map(), budgets: new Map() });
+    const reasons = { left: "no_worker", new: "no_worker" };
+    const found = concerns({ types }, null, { limits: new Map(), budgets: new Map() }, reasons);
     return found.map(([, text]) => text);
 }"""
 
@@ -67,6 +69,28 @@ DROP_CHANGES = """() => {
         if (message?.type === "changed") delete message.task;
         return message;
     };
+}"""
+
+TWO_MINUTES_LATER = """() => {
+    const parse = JSON.parse;
+    JSON.parse = (text) => {
+        const message = parse(text);
+        if (message?.now_ms) message.now_ms += 120000;
+        return message;
+    };
+}"""
+
+CLOSE_EVENTS = """async () => {
+    const { render } = await import("/static/vendor/preact.mjs");
+    const { html } = await import("/static/html.js");
+    const { LastHour } = await import("/static/cluster/hour.js");
+    const step = { begin_ms: Date.now() - 35e5, reigns: [], metrics_per_s: 0, waiting: 0 };
+    const hour = new Map([[0, { ...step, answer_ms: 1, slow_ms: 1 }]]);
+    const ago = [3e6, 2999e3, 2990e3, 1e6];
+    const events = ago.map((ms) => ({ kind: "lost", node_id: "n1", at_ms: Date.now() - ms }));
+    const box = document.createElement("div");
+    render(html`<${LastHour} hour=${hour} events=${events} />`, box);
+    return [...box.querySelectorAll(".events a")].map((each) => each.textContent);
 }"""
 
 
@@ -268,7 +292,10 @@ async def test_any_task_is_reached_by_pages_or_its_key_and_can_be_cancelled(site
     ids = [each.task_id for each in added.tasks]
     async with visit(site.browser, site.link("/cluster")) as operator:
         page = operator.page
+        await set_look(page, 320, "light")
         await page.get_by_role("button", name="Pause many").click()
+        await page.get_by_label("Reason").fill("   ")
+        await expect(page.locator(".pausing input:invalid")).to_be_visible()
         await page.get_by_label("Reason").fill("a bad prompt")
         await check_access(page)
         await page.keyboard.press("Enter")
@@ -316,15 +343,18 @@ async def test_a_waiting_flow_names_its_signal_and_its_end(site: Site) -> None:
     flow = await start_waiting_flow(site.client)
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:
         page = operator.page
+        sleep = re.compile(r"^Sleeps in first-day until .*\d, unless verdict comes first")
         await expect(page.locator(".waits p")).to_have_text(
-            [re.compile(r"^Sleeps in first-day until .*\d"), re.compile("^Waits for verdict until")]
+            [sleep, re.compile("^Waits for verdict until")]
         )
         await expect(page.locator("#course tbody tr")).to_contain_text(
             ["first-daySleepWaiting", "verdictSignalWaiting"]
         )
         await check_access(page)
         await page.locator("#children a").last.click()
-        await expect(page.locator(".waits p")).to_contain_text("its flow waits for verdict until")
+        await expect(page.locator(".waits p")).to_have_text(
+            re.compile(r"^Waits for verdict until \w{3} \d")
+        )
         await page.locator(".properties a").first.click()
         await expect(page.locator("tbody tr")).to_have_count(2)
     await site.client.tasks.cancel(flow)
@@ -445,10 +475,15 @@ async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> Non
         await client.tasks.enqueue("ask", payload, account=account)
     async with worker, visit(site.browser, site.link("/cluster")) as operator:
         page = operator.page
-        await expect(page.locator(".concerns")).to_contain_text("acme is pausedBudget of elm spent")
+        await expect(page.locator(".concerns")).to_contain_text(
+            "acme is pausedBudget of elm refuses tasks"
+        )
         await expect(page.locator(".limits q")).to_have_text("<b>401</b>: the key is wrong")
         await expect(page.locator(".limits")).to_contain_text("5,00000.75")
         await expect(page.locator(".budgets li")).to_contain_text("elm 0.75 of 1.00")
+        await expect(page.locator(".budgets .bad")).to_have_text(
+            "1 task was refused, since its estimate did not fit."
+        )
         await check_access(page)
         await client.budgets.put("elm", 2.0)
         await expect(page.locator(".concerns")).not_to_contain_text("elm")
@@ -457,6 +492,7 @@ async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> Non
         await expect(page.locator(".concerns")).to_contain_text(": <i>a bad prompt</i>")
         await use_sources(page)
         assert await page.evaluate(UNSERVED) == ["11 tasks wait without a worker, for 16 min"]
+        assert await page.evaluate(CLOSE_EVENTS) == ["1\u20133", "4"]
         assert await page.evaluate(VERDICT, True) == "n3 can\u2019t save, work goes on"
         stopped = "n2 and n3 can\u2019t save, nothing can be saved"
         assert await page.evaluate(VERDICT, False) == stopped
@@ -480,6 +516,8 @@ async def test_a_lost_peer_is_the_first_thing_to_read(site: Site) -> None:
     async with visit(site.browser, site.link("/cluster")) as operator:
         page = operator.page
         await expect(page.locator("h1")).to_have_text("All is running")
+        await page.get_by_role("button", name="Try a failover").click()
+        await expect(page.get_by_text("leads now.")).to_be_visible()
         lost = await site.cluster.aio.leader()
         await site.cluster.aio.kill(lost)
         await expect(page.locator("h1")).to_have_text(f"{lost} is gone, work goes on")
@@ -492,6 +530,7 @@ async def test_a_lost_peer_is_the_first_thing_to_read(site: Site) -> None:
         await site.cluster.aio.heal()
         await expect(page.locator("h1")).to_have_text("All is running")
         await expect(page.locator("#peers ~ table")).to_contain_text("identical")
+        assert await page.get_by_text("leads now.").count() == 0
         assert operator.loads == 1
 
 
@@ -515,3 +554,103 @@ async def test_a_held_task_is_a_concern_and_shows_its_reason(site: Site) -> None
         await expect(page.locator("tbody tr")).to_contain_text(re.compile(f"Held.*{reason}"))
     await tasks.cancel(task_id)
     await tasks.resume("order")
+
+
+async def test_the_last_heartbeat_of_an_idle_worker_advances(site: Site) -> None:
+    sessions = site.client.sessions
+    session = (await sessions.register("idle")).session
+
+    async def beat():
+        while True:
+            await sessions.heartbeat(session.session_id, incarnation=session.incarnation)
+
+    async with visit(site.browser, site.link("/cluster/sessions")) as operator:
+        heard = operator.page.get_by_role("row", name="idle").locator("time")
+        first = await heard.get_attribute("datetime")
+        beating = asyncio.create_task(beat())
+        try:
+            await expect(heard).not_to_have_attribute("datetime", first)
+        finally:
+            beating.cancel()
+    await sessions.deregister(session.session_id)
+
+
+async def test_a_refused_retry_and_a_refused_search_show_their_reasons(site: Site) -> None:
+    tasks = site.client.tasks
+    first = (await tasks.enqueue("before")).task_id
+    second = (await tasks.enqueue("after", depends_on=[first], max_retries=0)).task_id
+    await tasks.cancel(first)
+    with pytest.raises(FailedPreconditionError) as refusal:
+        await tasks.requeue(second)
+    async with visit(site.browser, site.link("/cluster/tasks?state=&task_type=after")) as operator:
+        page = operator.page
+        await page.get_by_role("button", name="Try again").click()
+        await expect(page.get_by_role("alert")).to_have_text(
+            f"Try again {second} {refusal.value.message}"
+        )
+        await check_access(page)
+        await page.get_by_role("button", name="Close").click()
+        await expect(page.get_by_role("alert")).to_have_count(0)
+
+        search = page.get_by_role("search").locator("input")
+        await search.fill("k" * 5_000)
+        await search.press("Enter")
+        await expect(search).to_have_js_property(
+            "validationMessage", "idempotency_key must be a text of at most 4,096 characters"
+        )
+
+
+async def test_a_failed_flow_follows_its_retried_child(site: Site) -> None:
+    tasks, sessions = site.client.tasks, site.client.sessions
+    flow, child = await fail_flow(site.client, 3)
+    async with visit(site.browser, site.link(f"/cluster/tasks/{flow}")) as operator:
+        course = operator.page.locator("#course tbody")
+        await expect(course).to_contain_text("1 of 3 failed")
+        session_id = (await sessions.register("mended")).session.session_id
+        await tasks.requeue(child)
+        [claimed] = (await tasks.claim(session_id, task_types=["mark"], wait=30)).tasks
+        await tasks.complete(claimed, b"1")
+        await sessions.deregister(session_id)
+        await expect(course).to_contain_text("marks3 childrenCompleted")
+
+
+async def test_a_flow_with_children_names_a_wait_that_ends_next_year(site: Site) -> None:
+    tasks, sessions = site.client.tasks, site.client.sessions
+    await tasks.enqueue("yearly")
+    session_id = (await sessions.register("yearly")).session.session_id
+    [flow] = (await tasks.claim(session_id, task_types=["yearly"])).tasks
+    children = task_pb2.EnqueueChildTasksRequest(
+        task_id=flow.task_id,
+        claim_token=flow.claim_token,
+        session_id=session_id,
+        tasks=[new_task("part", idempotency_key="parts/0/a")],
+    )
+    await site.client.call(lambda peer: peer.tasks.EnqueueChildTasks, children)
+    await tasks.add_wait(flow, 365 * 86_400, signal="verdict")
+    await tasks.release(flow, wait_for_children=True)
+    await sessions.deregister(session_id)
+    async with visit(site.browser, site.link(f"/cluster/tasks/{flow.task_id}")) as operator:
+        await expect(operator.page.locator(".waits p")).to_have_text(
+            [re.compile(r"^Waits for verdict until \w{3} \d+, \d{4} "), "Waits for 1 child."]
+        )
+    await tasks.cancel(flow.task_id)
+
+
+async def test_tasks_that_a_paused_limit_holds_do_not_lack_a_worker(site: Site) -> None:
+    client = site.client
+    async for each in client.sessions.list():  # other tests have left some, of unknown types
+        await client.sessions.deregister(each.session_id)
+    await client.tasks.cancel_all(task_filter(state=task_pb2.TASK_STATE_PENDING))
+    worker = Worker(client, name="limited", limit="oak", concurrency=1)
+
+    @worker.task("limited")
+    async def ask(job):
+        raise Pause("429", after=300)
+
+    await client.tasks.enqueue_batch(["limited"] * 3 + ["forgotten"] * 2)
+    async with worker, visit(site.browser, site.link("/cluster")) as operator:
+        page = operator.page
+        await page.evaluate(TWO_MINUTES_LATER)
+        await expect(page.locator(".concerns")).to_contain_text("tasks wait for a paused limit")
+        await expect(page.locator(".concerns")).to_contain_text("2 tasks wait without a worker")
+    await client.tasks.cancel_all(task_filter(state=task_pb2.TASK_STATE_PENDING))

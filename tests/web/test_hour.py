@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+import time
+from types import SimpleNamespace
+from unittest.mock import AsyncMock, Mock
+
 import pytest
 from gaia.cluster.v1 import cluster_pb2
+from gaia.task.v1 import task_pb2
 
-from gaia_grpc.web.topics.cluster import same_data
+from gaia_grpc.errors import UnavailableError
+from gaia_grpc.web.topics.cluster import ClusterFeed, same_data
 from gaia_grpc.web.topics.hour import LOST_AFTER, STEP_MS, Hour
 
 BEGIN_MS = 1_800_000_000_000
@@ -87,6 +93,49 @@ def test_the_pause_counts_if_its_read_ended_before_the_new_leader_was_seen() -> 
     watch.look(None, peer("n2", "n2", term=2), answers=(12.0,))
     watch.look(None, peer("n2", "n2", term=2), answers=(7.0,))
     assert (watch.events[0]["kind"], watch.events[0]["gap_ms"]) == ("leader", 430)
+
+
+def test_nobody_leads_during_an_outage_and_the_same_leader_after_it_is_an_event() -> None:
+    watch = Watch()
+    watch.look(peer("n1", "n1"), peer("n2", "n1"))
+    for _ in range(20):
+        watch.look(peer("n1", ""), None, answers=())
+    assert [each["leader_id"] for each in watch.steps.values()] == ["", ""]
+    watch.look(peer("n1", "n1", term=2), peer("n2", "n1", term=2), answers=())
+    watch.look(peer("n1", "n1", term=2), peer("n2", "n1", term=2), answers=(20_500.0,))
+    reigns = [each for step in watch.steps.values() for each in step["reigns"]]
+    found = [(each["from_ms"] - BEGIN_MS, each["leader_id"]) for each in reigns]
+    assert found == [(0, "n1"), (1_000, ""), (15_000, ""), (21_000, "n1")]
+    last = watch.events[-1]
+    assert (last["former"], last["node_id"], last["gap_ms"]) == ("n1", "n1", 20_500)
+
+
+async def test_the_pause_and_the_latency_include_the_reads_that_timed_out(monkeypatch) -> None:
+    clock = SimpleNamespace(now_s=0.0, time_ns=time.time_ns)
+    clock.perf_counter = lambda: clock.now_s
+    monkeypatch.setattr("gaia_grpc.web.topics.cluster.time", clock)
+    client = Mock()
+
+    async def look(leader, *, answers):
+        async def stats(**_):
+            clock.now_s += 10
+            if not answers:
+                raise UnavailableError("no leader")
+            return task_pb2.GetQueueStatsResponse()
+
+        client.tasks.stats = stats
+        client.cluster.statuses = AsyncMock(return_value={"a": peer(leader or "n2", leader)})
+        await feed._read()
+        await feed._look()
+        return feed.read(0)[0]
+
+    feed = ClusterFeed(client)
+    await look("n1", answers=True)
+    for _ in range(8):
+        during = await look("", answers=False)
+    assert during["hour"][-1]["slow_ms"] == 80_000
+    await look("n2", answers=True)
+    assert [each["gap_ms"] for each in (await look("n2", answers=True))["events"]] == [90_000]
 
 
 @pytest.mark.parametrize(("former", "successor"), [("n1", "n2"), ("n2", "n1")])

@@ -2,6 +2,7 @@
 
     alerts.py        events of alerts, each once and in order
     answers.py       questions and written answers, with their actions
+    apps.py          the apps that have access
     arrivals.py      what apps sent to the doors of this process
     classroom.py     the students of one class
     seats.py         its seating plan
@@ -24,6 +25,7 @@
     student.py       the visits to one student, in all classes
     task_lists.py    a page of the tasks that a filter finds
     tasks.py         one task, with task_course.py: its steps, waits and children; settings
+    waiting.py       why no task of a type runs
 
 All but `alerts` are feeds (see ../feeds.py), which sockets share.
 """

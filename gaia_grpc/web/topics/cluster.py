@@ -15,7 +15,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.web.feeds import Feed, Shape, repeat
 from gaia_grpc.web.json_form import plain
-from gaia_grpc.web.topics.hour import HOUR_MS, Hour, leads
+from gaia_grpc.web.topics.hour import HOUR_MS, Hour, Statuses, leads
 
 LOOK_INTERVAL_S = 1.0
 READ_INTERVAL_S = 0.25
@@ -24,41 +24,27 @@ READ_TIMEOUT_S = 10.0
 STATUS_TIMEOUT_S = 2.0
 
 
-class ClusterFeed(Feed):
-    """Runs for as long as the process, so that there always is an hour to look back on.
+class PeersFeed(Feed):
+    """What `gaia status` shows to the client's token.
 
     `peers` has the status of each peer by its client address, or `error`; `same_data` says whether
-    its data is that of the leader. `queue` is the answer of GetQueueStats with all types. `hour`
-    has a record for each 15 s, `events` what happened. Readers drop what is older than an hour.
+    its data is that of the leader.
     """
 
-    sections: ClassVar[Mapping[str, Shape]] = {
-        "peers": Shape.BY_KEY,
-        "queue": Shape.ONE,
-        "hour": Shape.LIST,
-        "events": Shape.LIST,
-    }
+    sections: ClassVar[Mapping[str, Shape]] = {"peers": Shape.BY_KEY}
 
     def __init__(self, client: Client) -> None:
         super().__init__()
         self._client = client
-        self._hour = Hour()
-        self._answers_ms: list[float] = []
-        self._queue: task_pb2.GetQueueStatsResponse | None = None
 
     async def run(self) -> None:
-        async with asyncio.TaskGroup() as group:
-            group.create_task(repeat(READ_INTERVAL_S, self._read))
-            group.create_task(repeat(LOOK_INTERVAL_S, self._look))
-
-    async def _read(self) -> None:
-        """Measures a linearizable read."""
-        begin_s = time.perf_counter()
-        with suppress(GaiaError):  # the time says enough
-            self._queue = await self._client.tasks.stats(by_type=True, timeout=READ_TIMEOUT_S)
-        self._answers_ms.append((time.perf_counter() - begin_s) * 1000)
+        await repeat(LOOK_INTERVAL_S, self._look)
 
     async def _look(self) -> None:
+        await self._read_peers()
+        self.complete()
+
+    async def _read_peers(self) -> Statuses:
         answers = await self._client.cluster.statuses(timeout=STATUS_TIMEOUT_S)
         statuses = {
             address: answer if isinstance(answer, cluster_pb2.GetStatusResponse) else None
@@ -72,21 +58,9 @@ class ClusterFeed(Feed):
             else:
                 peers[address] = {"error": str(answer)}
         self.replace("peers", peers)
-        queue, answers_ms = self._queue, self._answers_ms
-        self._answers_ms = []
-        if queue is not None:
-            self.put("queue", {"": plain(queue)})
-        steps, events = self._hour.look(statuses, answers_ms, queue and queue.pending)
-        oldest_ms = time.time_ns() // 1_000_000 - HOUR_MS
-        self.forget("hour", lambda each: each["begin_ms"] < oldest_ms)
-        self.forget("events", lambda each: each["at_ms"] < oldest_ms)
-        self.put("hour", steps)
-        self.put("events", events)
-        self.complete()
+        return statuses
 
-    async def _compare(
-        self, statuses: Mapping[str, cluster_pb2.GetStatusResponse | None]
-    ) -> dict[str, bool]:
+    async def _compare(self, statuses: Statuses) -> dict[str, bool]:
         """Returns whether the data of each peer is that of the leader, if both can tell.
 
         Peers are at different entries. So all are asked for the entry that the last of them has.
@@ -104,6 +78,62 @@ class ClusterFeed(Feed):
                     continue  # it has no hash of that entry any more
             hashes[address] = status.state_hash
         return same_data(living, hashes)
+
+
+class ClusterFeed(PeersFeed):
+    """Runs for as long as the process, so that there always is an hour to look back on.
+
+    `queue` is the answer of GetQueueStats with all types. `hour` has a record for each 15 s,
+    `events` what happened. Readers drop what is older than an hour.
+    """
+
+    sections: ClassVar[Mapping[str, Shape]] = {
+        "peers": Shape.BY_KEY,
+        "queue": Shape.ONE,
+        "hour": Shape.LIST,
+        "events": Shape.LIST,
+    }
+
+    def __init__(self, client: Client) -> None:
+        super().__init__(client)
+        self._hour = Hour()
+        self._answers_ms: list[float] = []
+        self._asked_s: float | None = None
+        """The begin of the first read that has no answer."""
+        self._queue: task_pb2.GetQueueStatsResponse | None = None
+
+    async def run(self) -> None:
+        async with asyncio.TaskGroup() as group:
+            group.create_task(repeat(READ_INTERVAL_S, self._read))
+            group.create_task(repeat(LOOK_INTERVAL_S, self._look))
+
+    async def _read(self) -> None:
+        """Measures a linearizable read, with all the failed ones before it."""
+        if self._asked_s is None:
+            self._asked_s = time.perf_counter()
+        with suppress(GaiaError):  # the time says enough
+            self._queue = await self._client.tasks.stats(by_type=True, timeout=READ_TIMEOUT_S)
+            self._answers_ms.append(self._waited_ms())
+            self._asked_s = None
+
+    def _waited_ms(self) -> float:
+        return 0.0 if self._asked_s is None else (time.perf_counter() - self._asked_s) * 1000
+
+    async def _look(self) -> None:
+        statuses = await self._read_peers()
+        queue, answers_ms = self._queue, self._answers_ms
+        self._answers_ms = []
+        if queue is not None:
+            self.put("queue", {"": plain(queue)})
+        steps, events = self._hour.look(
+            statuses, answers_ms, queue and queue.pending, unanswered_ms=self._waited_ms()
+        )
+        oldest_ms = time.time_ns() // 1_000_000 - HOUR_MS
+        self.forget("hour", lambda each: each["begin_ms"] < oldest_ms)
+        self.forget("events", lambda each: each["at_ms"] < oldest_ms)
+        self.put("hour", steps)
+        self.put("events", events)
+        self.complete()
 
 
 def same_data(

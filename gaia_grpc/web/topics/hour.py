@@ -30,7 +30,8 @@ class _Step:
     answers_ms: list[float] = field(default_factory=list)
     metrics: int = 0
     waiting: int = 0
-    leader_id: str = ""
+    reigns: list[dict[str, Any]] = field(default_factory=list)
+    """Who led from when; the id is empty while nobody leads."""
 
 
 class Hour:
@@ -41,7 +42,8 @@ class Hour:
         self._accepted: dict[str, int] = {}
         self._missed: dict[str, int] = {}
         self._names: dict[str, str] = {}
-        self._leader_id = ""
+        self._last_leader: cluster_pb2.GetStatusResponse | None = None
+        self._has_leader = False
         self._longest_ms: list[float] = []
         self._change: dict[str, Any] | None = None
         """A change of leaders that is not told yet."""
@@ -53,6 +55,7 @@ class Hour:
         answers_ms: Sequence[float],
         waiting: int | None,
         at_ms: int = 0,
+        unanswered_ms: float = 0.0,
     ) -> tuple[dict[str, Any], dict[str, Any]]:
         """Adds one look.
 
@@ -61,6 +64,7 @@ class Hour:
             answers_ms: how long the linearizable reads since the last look took.
             waiting: tasks that wait for a claim; None if no peer told.
             at_ms: wall time; now if it is 0.
+            unanswered_ms: how long the present read has waited.
 
         Returns: the current step and new events, each by a key.
         """
@@ -69,7 +73,7 @@ class Hour:
         if at_ms - self._step.begin_ms >= STEP_MS:
             self._step = _Step(at_ms // STEP_MS * STEP_MS)
         step = self._step
-        step.answers_ms.extend(answers_ms)
+        step.answers_ms.extend(answers_ms or [unanswered_ms])
         step.metrics += self._new_metrics(statuses)
         step.waiting = step.waiting if waiting is None else waiting
         found = self._lost_and_back(statuses, at_ms)
@@ -77,8 +81,9 @@ class Hour:
             # Only now, because the read that waited for the new leader has ended.
             found.insert(0, {**self._change, "gap_ms": round(max(self._longest_ms))})
             self._change = None
-        self._note_leader(statuses, at_ms)
-        step.leader_id = self._leader_id
+        leader_id = self._note_leader(statuses, at_ms)
+        if not step.reigns or step.reigns[-1]["leader_id"] != leader_id:
+            step.reigns.append({"from_ms": at_ms, "leader_id": leader_id})
         events = {}
         for event in found:
             self._events += 1
@@ -110,16 +115,20 @@ class Hour:
             self._names[address] = status.node_id
         return found
 
-    def _note_leader(self, statuses: Statuses, at_ms: int) -> None:
+    def _note_leader(self, statuses: Statuses, at_ms: int) -> str:
+        """Returns the id of the leader; empty if there is none."""
         leaders = [each for each in statuses.values() if each and leads(each)]
+        had_leader, self._has_leader = self._has_leader, bool(leaders)
         if not leaders:
-            return
+            return ""
         # A leader that was cut off may not know of its successor yet.
-        leader_id = max(leaders, key=lambda each: each.term).node_id
-        former, self._leader_id = self._leader_id, leader_id
-        if former not in ("", leader_id):
-            change = {"kind": "leader", "at_ms": at_ms, "node_id": leader_id, "former": former}
-            self._change = change
+        leader = max(leaders, key=lambda each: each.term)
+        former, self._last_leader = self._last_leader or leader, leader
+        is_elected_again = not had_leader and former.term != leader.term
+        if former.node_id != leader.node_id or is_elected_again:
+            names = {"node_id": leader.node_id, "former": former.node_id}
+            self._change = {"kind": "leader", "at_ms": at_ms, **names}
+        return leader.node_id
 
 
 def leads(status: cluster_pb2.GetStatusResponse) -> bool:
@@ -129,10 +138,11 @@ def leads(status: cluster_pb2.GetStatusResponse) -> bool:
 
 def _record(step: _Step, at_ms: int) -> dict[str, Any]:
     length_s = min(max(at_ms - step.begin_ms, 1_000), STEP_MS) / 1000
-    answers_ms = sorted(step.answers_ms) or [0.0]
+    answers_ms = sorted(step.answers_ms)
     return {
         "begin_ms": step.begin_ms,
-        "leader_id": step.leader_id,
+        "leader_id": step.reigns[-1]["leader_id"],
+        "reigns": list(step.reigns),
         "metrics_per_s": round(step.metrics / length_s, 1),
         "answer_ms": round(statistics.median(answers_ms), 1),
         "slow_ms": round(answers_ms[-1 - len(answers_ms) // 100], 1),

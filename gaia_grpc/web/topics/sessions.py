@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, ClassVar
+from typing import ClassVar
 
-from gaia.session.v1 import session_pb2
-
-from gaia_grpc.client import Client
-from gaia_grpc.web.feeds import Feed, Shape
+from gaia_grpc.client import LOCAL, Client
+from gaia_grpc.web.feeds import Feed, Shape, repeat_sparingly
 from gaia_grpc.web.json_form import plain
+
+POLL_INTERVAL_S = 1.0
 
 
 class SessionsFeed(Feed):
@@ -22,19 +22,10 @@ class SessionsFeed(Feed):
         self._client = client
 
     async def run(self) -> None:
-        existing: dict[str, Any] = {}
-        async with self._client.sessions.watch() as watch:
-            async for message in watch:
-                session = message.session
-                match message.kind:
-                    case session_pb2.WATCH_KIND_RESYNC:
-                        existing = {}
-                    case session_pb2.WATCH_KIND_EXISTING:
-                        existing.update({each.session_id: plain(each) for each in message.sessions})
-                    case session_pb2.WATCH_KIND_COMPLETE:
-                        self.replace("sessions", existing)
-                        self.complete()
-                    case session_pb2.WATCH_KIND_CHANGED:
-                        self.put("sessions", {session.session_id: plain(session)})
-                    case session_pb2.WATCH_KIND_REMOVED:
-                        self.remove("sessions", session.session_id)
+        # WatchSessions sends nothing for a heartbeat.
+        await repeat_sparingly(POLL_INTERVAL_S, self._read)
+
+    async def _read(self) -> None:
+        sessions = self._client.sessions.list(consistency=LOCAL)
+        self.replace("sessions", {each.session_id: plain(each) async for each in sessions})
+        self.complete()

@@ -3,6 +3,7 @@ import { inCell } from "../cell.js";
 import { html } from "../html.js";
 import { cluster as words, dayOf } from "../words.js";
 import { arrivals, now } from "./data.js";
+import { Access } from "./principals.js";
 
 const SHOWN = 6;
 const RECENT_MS = 900000; // an older problem is no longer red
@@ -54,11 +55,11 @@ export function Apps() {
   </section>`;
 }
 
-// /cluster/apps: each outcome of each app, with what to do.
-export function AppTable() {
+// /cluster/apps: each outcome of each app, with what to do, and who has access.
+export function AppTable({ socket }) {
   const { apps, sinceMs } = arrivals.value;
   const found = inOrder(apps);
-  return html`<section aria-labelledby="apps">
+  return html`<div class="parts"><section aria-labelledby="apps">
     <h1 id="apps">${words.apps}</h1>
     ${sinceMs > 0 && html`<p class="soft">${words.appsHelp(dayOf(sinceMs))}</p>`}
     ${sinceMs > 0 && !found.length && html`<p>${words.noApps}</p>`}
@@ -67,7 +68,7 @@ export function AppTable() {
       <thead><tr><th>${words.app}</th><th class="n">${words.howMany}</th><th>${words.outcome}</th><th class="n few">${words.last}</th></tr></thead>
       ${found.map((app) => html`<${Outcomes} key=${app.name} app=${app} />`)}
     </table>`}
-  </section>`;
+  </section><${Access} socket=${socket} /></div>`;
 }
 
 function Outcomes({ app: { name, counted, reasons } }) {

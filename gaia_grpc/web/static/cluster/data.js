@@ -1,7 +1,7 @@
 // What the operator page knows: the socket's records.
 import { signal } from "@preact/signals";
 import { merge } from "../socket.js";
-import { dateOf, exactTimeOf } from "../words.js";
+import { calendarDayOf, dateOf, exactTimeOf } from "../words.js";
 
 const HOUR_MS = 3600000;
 export const APART_MS = 60000; // log time and wall time differ after an outage
@@ -11,6 +11,7 @@ export const refusal = signal(null); // the error that came in the place of `clu
 export const sessions = signal(null); // id -> session; null until they are known
 export const arrivals = signal({ apps: new Map(), sinceMs: 0 }); // name -> what the app sent to the doors
 export const metering = signal({ limits: new Map(), budgets: new Map(), isKnown: false }); // by name, by account
+export const waitReasons = signal({}); // task type -> why none of its tasks runs
 export const now = signal(0); // the cluster's time in milliseconds, for ages
 
 let aheadMs = 0;
@@ -20,6 +21,8 @@ export const wallOf = (timestamp) => Date.parse(timestamp) + (Math.abs(aheadMs) 
 
 // Follows peers, queue, sessions, limits and apps. Returns a function that ends it.
 export function followCluster(socket) {
+  // An error is no empty list.
+  const follow = (topic, take) => socket.subscribe({ topic }, (message) => message.type !== "error" && take(message));
   const ends = [
     socket.subscribe({ topic: "cluster" }, (message) => {
       refusal.value = message.type === "error" ? message : null;
@@ -35,10 +38,10 @@ export function followCluster(socket) {
         events: [...recent(known.events, "at_ms"), ...recent(message.events, "at_ms")],
       };
     }),
-    socket.subscribe({ topic: "sessions" }, (message) => {
+    follow("sessions", (message) => {
       sessions.value = merge(sessions.value, message, message.sessions, (each) => each.sessionId);
     }),
-    socket.subscribe({ topic: "limits" }, (message) => {
+    follow("limits", (message) => {
       const { limits, budgets } = metering.value;
       metering.value = {
         limits: merge(limits, message, message.limits, (each) => each.name),
@@ -46,7 +49,10 @@ export function followCluster(socket) {
         isKnown: true,
       };
     }),
-    socket.subscribe({ topic: "arrivals" }, (message) => {
+    follow("waiting", (message) => {
+      waitReasons.value = { ...(message.type === "changed" && waitReasons.value), ...message.reasons };
+    }),
+    follow("arrivals", (message) => {
       const { apps, sinceMs } = arrivals.value;
       arrivals.value = { apps: merge(apps, message, message.apps, (each) => each.app_name), sinceMs: message.since_ms ?? sinceMs };
     }),
@@ -84,8 +90,16 @@ export const ageOf = (timestamp) => (timestamp && now.value ? Math.max(now.value
 // Returns the state of a task as a key of `words.states`.
 export const stateOf = (task) => (task.state ?? "removed").replace("TASK_STATE_", "").toLowerCase();
 
+// Returns the date of a log time, with its year unless that is the present one.
+export function logDateOf(time) {
+  const isThisYear = new Date(wallOf(time)).getFullYear() === new Date().getFullYear();
+  return (isThisYear ? dateOf : calendarDayOf)(wallOf(time));
+}
+
+export const dateTimeOf = (time) => `${logDateOf(time)} ${exactTimeOf(wallOf(time))}`;
+
 // Returns a log time for people, with its date if it is over 12 hours ago.
-export const momentOf = (time) => `${ageOf(time) > 12 * HOUR_MS ? `${dateOf(wallOf(time))} ` : ""}${exactTimeOf(wallOf(time))}`;
+export const momentOf = (time) => (ageOf(time) > 12 * HOUR_MS ? dateTimeOf(time) : exactTimeOf(wallOf(time)));
 
 export const typeNames = () => (cluster.value?.queue.types ?? []).map((each) => each.taskType);
 export const holderIds = () => [...(sessions.value?.values() ?? [])].filter((each) => each.claimedTasks).map((each) => each.sessionId);

@@ -1,4 +1,5 @@
 // The last hour on one time axis, so that a dip stands under its cause.
+import { useRef } from "preact/hooks";
 import { html } from "../html.js";
 import { cluster as words, exactTimeOf, timeOf } from "../words.js";
 
@@ -7,8 +8,11 @@ const SHORTEST_MS = 300000; // a server that was just started has little to show
 const STEP_MS = 15000;
 const HEIGHT = 64;
 const MARGIN = 6;
+const MARKER_PX = 56; // room for a marker such as "10–12"
+const LEAST_PLOT_PX = 280;
 
 export function LastHour({ hour, events, hasLeader }) {
+  const axis = useRef();
   const steps = [...hour.values()].sort((a, b) => a.begin_ms - b.begin_ms);
   const last = steps.at(-1);
   if (!last) return null;
@@ -34,21 +38,23 @@ export function LastHour({ hour, events, hasLeader }) {
       ${hasLeader && html`<div class="name low">${words.leader}</div>
       <div class="plot low reign">${reigns(steps, begin, end).map(
         ({ id, from, to, blank }) => html`<span key=${from} class=${blank ? "blank" : id ? null : "none"} style=${{ flex: to - from }}>
-          ${id && words.reign(id, to - from)}
+          ${!blank && words.reign(id || words.noOne, to - from)}
         </span>`,
       )}</div>
       <div class="now low">${last.leader_id || "–"}</div>`}
       ${numbered.length > 0 &&
       html`<div class="name low few">${words.events}</div>
         <div class="plot low few events">
-          ${numbered.map((event) => html`<a key=${event.number} href=${`#event-${event.number}`} style=${{ left: `${place(event.at_ms)}%` }}>${event.number}</a>`)}
+          ${markers(numbered, (length * MARKER_PX) / (axis.current?.clientWidth || LEAST_PLOT_PX)).map(
+            ({ at_ms: at, number, last }) => html`<a key=${number} href=${`#event-${number}`} style=${{ left: `${place(at)}%` }}>${last ? `${number}–${last}` : number}</a>`,
+          )}
         </div>
         <div class="low few"></div>`}
       ${lane(words.metrics, [{ of: metrics }], words.count(last.metrics_per_s), words.most(highest(metrics)))}
       ${lane(words.answerTime, [{ of: (each) => each.slow_ms, faint: true }, { of: (each) => each.answer_ms }], words.ms(last.answer_ms), words.slow(last.slow_ms))}
       ${lane(words.waitingTasks, [{ of: waiting }], words.count(last.waiting), words.most(highest(waiting)))}
       <div class="low"></div>
-      <div class="plot low axis">${[0, 1, 2, 3, 4].map((quarter) => html`<span>${timeOf(begin + (quarter * length) / 4)}</span>`)}</div>
+      <div class="plot low axis" ref=${axis}>${[0, 1, 2, 3, 4].map((quarter) => html`<span>${timeOf(begin + (quarter * length) / 4)}</span>`)}</div>
       <div class="low"></div>
     </div>
     <ol class="happened">
@@ -74,10 +80,21 @@ function draw(steps, of, lines, place) {
     .join("");
 }
 
+// Events that are too close for a marker each share one. `last` is the number of the last of them.
+function markers(events, apartMs) {
+  const found = [];
+  for (const event of events) {
+    const before = found.at(-1);
+    if (before && event.at_ms - before.at_ms < apartMs) before.last = event.number;
+    else found.push({ ...event });
+  }
+  return found;
+}
+
 // Who led, from when to when. The time before the first step belongs to nobody.
 function reigns(steps, begin, end) {
   const found = [{ id: "", from: begin, to: Math.max(steps[0].begin_ms, begin), blank: true }];
-  for (const { begin_ms: from, leader_id: id } of steps) {
+  for (const { from_ms: from, leader_id: id } of steps.flatMap((each) => each.reigns)) {
     const before = found.at(-1);
     if (before.id === id && !before.blank) continue;
     before.to = Math.max(from, before.from);

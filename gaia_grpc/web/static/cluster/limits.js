@@ -1,8 +1,8 @@
 // Model work: the limits with their pauses and what they have used, and the budgets.
 import { inCell } from "../cell.js";
 import { html } from "../html.js";
-import { cluster as words, dateOf, dayOf, exactTimeOf } from "../words.js";
-import { cluster, metering, wallOf } from "./data.js";
+import { cluster as words, dayOf, exactTimeOf } from "../words.js";
+import { cluster, logDateOf, metering, wallOf } from "./data.js";
 
 const SHOWN = 5;
 
@@ -11,9 +11,10 @@ export const isPaused = ({ status }) => ["LIMIT_STATE_PAUSED", "LIMIT_STATE_PROB
 const usedOf = ({ status }) => Number(status?.spentMicros ?? 0) + Number(status?.reservedMicros ?? 0);
 const shareOf = (budget) => Math.min(usedOf(budget) / Number(budget.capMicros ?? 0) || 0, 1);
 
+export const isSpent = (budget) => budget.capMicros > 0 && Number(budget.status?.spentMicros ?? 0) >= Number(budget.capMicros);
+
 // A budget may refuse work before it is at its cap: a claim needs room for the most that it can cost.
-export const isSpent = (budget) =>
-  Number(budget.status?.refusedClaims ?? 0) > 0 || (budget.capMicros > 0 && Number(budget.status?.spentMicros ?? 0) >= Number(budget.capMicros));
+export const refuses = (budget) => isSpent(budget) || Number(budget.status?.refusedClaims ?? 0) > 0;
 
 const firstOf = (records, care, all) => [...records.values()].sort((a, b) => care(b) - care(a)).slice(0, all ? undefined : SHOWN);
 
@@ -58,19 +59,19 @@ export function Budgets({ all }) {
   if (!budgets.size) return null;
   return html`<section class="budgets" aria-labelledby="budgets">
     <h2 id="budgets">${words.budgets}</h2>
-    <ul>${firstOf(budgets, (each) => isSpent(each) + shareOf(each), all).map((each) => html`<${Budget} key=${each.account} budget=${each} />`)}</ul>
+    <ul>${firstOf(budgets, (each) => refuses(each) + shareOf(each), all).map((each) => html`<${Budget} key=${each.account} budget=${each} />`)}</ul>
     ${!all && budgets.size > SHOWN && html`<p><a href=${inCell("/cluster/limits")}>${words.allOf(budgets.size)}</a></p>`}
   </section>`;
 }
 
 function Budget({ budget }) {
   const { account, capMicros = 0, status: { spentMicros = 0, reservedMicros, refusedClaims, endTime } = {} } = budget;
-  const notes = [reservedMicros && words.reserved(reservedMicros), endTime ? words.renews(dateOf(wallOf(endTime))) : words.neverRenews];
-  return html`<li class=${isSpent(budget) ? "spent" : null}>
+  const notes = [reservedMicros && words.reserved(reservedMicros), endTime ? words.renews(logDateOf(endTime)) : words.neverRenews];
+  return html`<li class=${refuses(budget) ? "spent" : null}>
     <b class="text">${account}</b> <span>${words.ofMost(words.money(spentMicros), words.money(capMicros))}</span>
     <div class="meter" aria-hidden="true"><i style=${{ width: `${shareOf(budget) * 100}%` }}></i></div>
     <p>
-      ${isSpent(budget) && html`<span class="bad">${words.isSpent(Number(refusedClaims ?? 0))} </span>`}
+      ${refuses(budget) && html`<span class="bad">${(isSpent(budget) ? words.isSpent : words.didNotFit)(Number(refusedClaims ?? 0))} </span>`}
       <span class="soft">${notes.filter(Boolean).join(" ")}</span>
     </p>
   </li>`;

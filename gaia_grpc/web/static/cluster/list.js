@@ -4,6 +4,7 @@ import { useLayoutEffect } from "preact/hooks";
 import { html } from "../html.js";
 import { useSubscription } from "../subscription.js";
 import { cluster as words } from "../words.js";
+import { act } from "./actions.js";
 import { filterIn, taskAddress, tasksAddress } from "./addresses.js";
 import { ageOf, followList, holderIds, nameOf, stateOf, typeNames } from "./data.js";
 
@@ -132,5 +133,5 @@ export function TaskRows({ socket, tasks }) {
 
 /** @param {{ socket: Socket, taskId: string }} props */
 const Again = ({ socket, taskId }) => html`<button
-  onClick=${() => socket.act({ do: "requeue", task_id: taskId }).catch(() => {})}
+  onClick=${() => act(socket, `${words.tryOne} ${taskId}`, { do: "requeue", task_id: taskId })}
 >${words.tryOne}<span class="unseen"> ${taskId}</span></button>`;

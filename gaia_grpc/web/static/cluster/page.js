@@ -6,9 +6,10 @@ import { html } from "../html.js";
 import { entryOf } from "../stored.js";
 import { useSubscription } from "../subscription.js";
 import { cluster as words, common, exactTimeOf, timeOf } from "../words.js";
+import { Actions } from "./actions.js";
 import { Apps } from "./apps.js";
 import { concerns } from "./concerns.js";
-import { APART_MS, cluster, followCluster, metering, now, refusal, sessions } from "./data.js";
+import { APART_MS, cluster, followCluster, metering, now, refusal, sessions, waitReasons } from "./data.js";
 import { LastHour } from "./hour.js";
 import { Budgets, Limits } from "./limits.js";
 import { Peers } from "./peers.js";
@@ -20,6 +21,7 @@ import { Tasks } from "./tasks.js";
 import { judge, readPeers, Verdict } from "./verdict.js";
 
 const LOST_MS = 10000; // shorter breaks are no news
+const ELECTION_MS = 3000;
 
 /** After an action, another button may take the place of the one that was clicked. */
 function ignoreSecondClick(event) {
@@ -39,6 +41,9 @@ export function Page({ parts: [table, taskId], socket, state, go }) {
   if (refusal.value?.code === "PERMISSION_DENIED") return html`<${Plain} title=${words.forOperators} text=${words.forOperatorsHelp} />`;
   if (!peers && (refusal.value || state.value.isForeign || state.value.isUnreachable)) return html`<${Waiting} state=${state} refusal=${refusal.value?.message} />`;
   const lostAt = !state.value.connected && Date.now() - state.value.liveAt > LOST_MS ? state.value.liveAt : 0;
+  const { connected, writable, writableAt } = state.value;
+  const isStopped = connected && !writable && Date.now() - writableAt > ELECTION_MS && peers && !peers.living.some((each) => each.writable);
+  const onlyStatus = socket.welcome?.only_status;
   const inside = taskId
     ? html`<${Task} key=${taskId} socket=${socket} taskId=${taskId} />`
     : html`<${entryOf(TABLES, table) ?? TABLES.tasks} socket=${socket} go=${go} search=${location.search} />`;
@@ -49,19 +54,38 @@ export function Page({ parts: [table, taskId], socket, state, go }) {
           ([name, text]) => html`<a key=${name} href=${inCell(name ? `/cluster/${name}` : "/cluster")} aria-current=${name === (table ?? "") ? "page" : null}>${text}</a>`,
         )}
       </nav>
-      <${Search} socket=${socket} go=${go} />
-      <span class=${state.value.connected ? "live" : "live lost"} role="status">${state.value.connected ? common.live : common.connecting}</span>
+      ${!onlyStatus && html`<${Search} socket=${socket} go=${go} />`}
+      <span class=${connected && !isStopped ? "live" : "live lost"} role="status">${!connected ? common.connecting : isStopped ? words.notSaving : common.live}</span>
       <${Clock} />
     </header>
     ${lostAt > 0 && html`<p class="notice" role="alert">${words.notLive(exactTimeOf(lostAt))}</p>`}
-    ${!peers ? html`<main><p>${common.connecting}</p></main>` : table ? html`<main class="one">${inside}</main>` : html`<${Overview} socket=${socket} peers=${peers} />`}
+    ${isStopped && table && !onlyStatus && html`<${Outage} peers=${peers} />`}
+    ${!peers ? html`<main><p>${common.connecting}</p></main>`
+      : onlyStatus ? html`<${Status} socket=${socket} peers=${peers} />`
+      : table ? html`<main class="one">${inside}</main>`
+      : html`<${Overview} socket=${socket} peers=${peers} />`}
+    <${Actions} />
   </div>`;
 }
+
+function Outage({ peers }) {
+  const { bad = "", rest } = judge(peers);
+  return html`<p class="notice" role="alert"><strong>${bad}${rest}</strong> <a href=${inCell("/cluster")}>${words.whatToDo}</a></p>`;
+}
+
+// For a visitor whose token no majority has confirmed.
+const Status = ({ socket, peers }) => html`<main>
+  <${Verdict} peers=${peers} concerns=${[]} />
+  <div>
+    <${Peers} socket=${socket} found=${peers.found} areReplicas=${peers.areReplicas} />
+    <p class="soft">${words.onlyStatus}</p>
+  </div>
+</main>`;
 
 function Overview({ socket, peers }) {
   const { queue, hour, events } = cluster.value;
   return html`<main>
-    <${Verdict} peers=${peers} concerns=${concerns(queue, sessions.value, metering.value)} />
+    <${Verdict} peers=${peers} concerns=${concerns(queue, sessions.value, metering.value, waitReasons.value)} />
     <div>
       <${LastHour} hour=${hour} events=${events} hasLeader=${!peers.areReplicas} />
       <${Apps} />

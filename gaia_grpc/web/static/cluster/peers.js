@@ -1,11 +1,14 @@
 // The peers, whoever needs care first.
-import { signal } from "@preact/signals";
+import { useEffect, useState } from "preact/hooks";
 import { html } from "../html.js";
 import { cluster as words } from "../words.js";
-
-const outcome = signal("");
+import { act } from "./actions.js";
 
 export function Peers({ socket, found, areReplicas }) {
+  const [successor, setSuccessor] = useState(""); // of the last failover that was tried here
+  const hasTakenOver = found.some((each) => each.leads && each.nodeId === successor);
+  useEffect(() => (hasTakenOver ? () => setSuccessor((now) => (now === successor ? "" : now)) : undefined), [hasTakenOver]);
+  const mayAct = !socket.welcome?.only_reads && !socket.welcome?.only_status;
   const isWhole = found.every((each) => each.status && !each.storesNothing) && found.length > 1;
   const roleOf = ({ status, leads, voter, storesNothing, isCatchingUp }) => {
     if (areReplicas) return status.writable ? words.saves : html`<span class="bad">${words.savesNothing}</span>`;
@@ -14,12 +17,8 @@ export function Peers({ socket, found, areReplicas }) {
     return leads ? words.leads : voter === false ? words.learns : words.follows;
   };
   const handOver = async () => {
-    try {
-      const { leader_id: leader } = await socket.act({ do: "transfer" });
-      outcome.value = words.leadsNow(leader);
-    } catch (refused) {
-      outcome.value = refused.message;
-    }
+    const response = await act(socket, words.tryFailover, { do: "transfer" });
+    if (response) setSuccessor(response.leader_id);
   };
   return html`<section aria-labelledby="peers">
     <h2 id="peers">${words.peers}</h2>
@@ -37,7 +36,7 @@ export function Peers({ socket, found, areReplicas }) {
         )}
       </tbody>
     </table>
-    ${isWhole && !areReplicas && html`<p class="do"><button onClick=${handOver}>${words.tryFailover}</button> <span role="status">${outcome.value}</span></p>`}
+    ${mayAct && isWhole && !areReplicas && html`<p class="do"><button onClick=${handOver}>${words.tryFailover}</button> <span role="status">${hasTakenOver && words.leadsNow(successor)}</span></p>`}
   </section>`;
 }
 

@@ -6,12 +6,15 @@ import { sessions, typeNames } from "./data.js";
 
 const NUMBER = /^(t-)?(\d{1,20})$/i;
 
-// A refused filter, such as a student for a reader, finds no tasks.
+// A reader may not filter by student, and not every text can be a student's id.
+const NO_STUDENT = ["PERMISSION_DENIED", "INVALID_ARGUMENT"];
+
 function findTasks(socket, filter) {
-  return new Promise((resolve) => {
-    const end = socket.subscribe({ topic: "tasks", ...filter }, ({ tasks = [] }) => {
+  return new Promise((resolve, reject) => {
+    const end = socket.subscribe({ topic: "tasks", ...filter }, ({ code, message, tasks = [] }) => {
       end();
-      resolve(tasks);
+      if (code && !(filter.student_id && NO_STUDENT.includes(code))) reject(new Error(message));
+      else resolve(tasks);
     });
   });
 }
@@ -42,9 +45,13 @@ export function Search({ socket, go }) {
   const find = async (event) => {
     event.preventDefault();
     const field = event.target.elements.text;
-    const address = field.value.trim() && (await addressOf(field.value.trim()));
-    if (address) return void (field.form.reset(), go(address));
-    field.setCustomValidity(words.nothingFound);
+    try {
+      const address = field.value.trim() && (await addressOf(field.value.trim()));
+      if (address) return void (field.form.reset(), go(address));
+      field.setCustomValidity(words.nothingFound);
+    } catch (error) {
+      field.setCustomValidity(error.message);
+    }
     field.reportValidity();
   };
   return html`<form class="search" role="search" onSubmit=${find}>

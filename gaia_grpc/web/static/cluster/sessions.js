@@ -38,7 +38,7 @@ export function Sessions({ sessions, all }) {
               (each) => html`<tr key=${each.sessionId}>
                 <th class="text">${each.claimedTasks ? html`<a href=${tasksAddress({ claimed_by: each.sessionId })}>${each.name}</a>` : each.name}</th><td>${each.specialty}</td>${all && html`<td class="few">${each.provider}</td><td class="few text">${each.limit}</td>`}
                 <td>${words.ofMost(each.claimedTasks ?? 0, each.maxConcurrentTasks)}</td>
-                <td class="n">${heard(each)}</td>
+                <td class="n"><time datetime=${each.lastHeartbeatTime}>${heard(each)}</time></td>
               </tr>`,
             )}
           </tbody>

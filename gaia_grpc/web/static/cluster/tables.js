@@ -19,6 +19,7 @@ function SettingTable({ socket }) {
     <h1 id="settings">${words.settings}</h1>
     <p>${words.settingsHelp}</p>
     <pre>${words.settingsCommand}</pre>
+    ${settings.value?.message && html`<p role="alert">${settings.value.message}</p>`}
     <table>
       <thead><tr><th>${words.setting}</th><th>${words.value}</th><th class="few">${words.meaning}</th></tr></thead>
       <tbody>

@@ -70,6 +70,6 @@ export function Verdict({ peers, concerns }) {
     <p>${text}</p>
     ${command && html`<pre>${command}</pre>`}
     ${concerns.length > 0 &&
-    html`<p class="concerns">${words.toLookAt} ${concerns.map(([address, what]) => html`<a key=${address} href=${address}>${what}</a>`)}</p>`}
+    html`<p class="concerns">${words.toLookAt} ${concerns.map(([address, what]) => html`<a href=${address}>${what}</a>`)}</p>`}
   </section>`;
 }
