@@ -10,6 +10,7 @@ from gaia_grpc.config import StorageConfig
 from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.node.loop import real_time
 from gaia_grpc.node.members import clocks
+from gaia_grpc.node.snapshots import cleaning, taking
 from gaia_grpc.offline import recovery
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.storage.backup_file import read_backup
@@ -61,6 +62,11 @@ class Peers:
 
         monkeypatch.setattr(StateMachine, "apply", apply_to_witness_too)
         monkeypatch.setattr(recovery, "SystemClock", lambda: self.clock)
+        # A day takes a moment here, and must have its cleaning.
+        monkeypatch.setattr(taking, "DELAY_MS", 0)
+        monkeypatch.setattr(taking, "ROUND_MS", 1)
+        monkeypatch.setattr(cleaning, "PAUSE_MS", 0)
+        monkeypatch.setattr(cleaning, "SPACING", 0)
         # A busy machine is no failure.
         monkeypatch.setattr(real_time, "CHECK_TIMEOUT_S", PATIENCE_S)
         monkeypatch.setattr(clocks, "OTHERS_TIMEOUT_S", PATIENCE_S)
@@ -158,4 +164,5 @@ def _owes_snapshot(driver):
     """Half a snapshot would make the size of the files a matter of chance."""
     status = driver.status()
     is_due = status.applied_index - status.snapshot_index >= STORAGE.snapshot_every_entries
+    is_due |= engine_of(driver).applier.machine.cleaning_index > status.snapshot_index
     return is_due or driver.inbound.running().snapshots._making is not None
