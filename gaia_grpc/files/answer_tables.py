@@ -36,8 +36,10 @@ def outcome_of(answer: answer_pb2.Answer) -> str:
 
 
 def counted_try(tries: Sequence[answer_pb2.Answer]) -> answer_pb2.Answer:
-    """Returns the right try, or else the last."""
-    return next((each for each in tries if outcome_of(each) == "correct"), tries[-1])
+    """Returns the right try, or else the last without a mark, or else the last."""
+    right = [each for each in tries if outcome_of(each) == "correct"]
+    unmarked = [each for each in tries if outcome_of(each) == "open"]
+    return right[0] if right else (unmarked or tries)[-1]
 
 
 def outcome_with_deleted(
@@ -45,7 +47,9 @@ def outcome_with_deleted(
 ) -> str:
     """Returns the outcome of a student's deleted and later tries; nothing if she has none."""
     earlier = "" if deleted is None else _OUTCOMES[deleted.outcome]
-    return earlier if earlier == "correct" or not tries else outcome_of(counted_try(tries))
+    later = outcome_of(counted_try(tries)) if tries else earlier
+    is_kept = earlier == "correct" or (earlier, later) == ("never_marked", "wrong")
+    return earlier if is_kept else later
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,7 +16,7 @@ from gaia.answer.v1.answer_pb2 import SET_STATE_CLOSED, SET_STATE_OPEN, Question
 from gaia_grpc.state.answers.record import Answer
 from gaia_grpc.state.answers.results import Results
 from gaia_grpc.state.answers.store import AnswerStore
-from gaia_grpc.state.base.commands import RESULTS_LEVEL, UNMARKED_STAY_LEVEL
+from gaia_grpc.state.base.commands import RESULTS_LEVEL, UNMARKED_STAY_LEVEL, UNMARKED_TRY_LEVEL
 from gaia_grpc.state.base.context import Context
 
 ERASED_AT_ONCE: Final = 2_000
@@ -149,11 +149,13 @@ class Expiry:
     def _fold(self, answers: Sequence[Answer]) -> None:
         """Removes answers, oldest first, and keeps the outcomes of those in sets."""
         store, results = self._store, self._results
+        keeps_unmarked = self._context.feature_level >= UNMARKED_TRY_LEVEL
         for answer in answers:
             question, student_id = answer.question, answer.student_id
             if (record := store.set_of(question)) is None:
                 continue
-            tally = results.tally(question, student_id).followed_by([answer])
+            earlier = results.tally(question, student_id)
+            tally = earlier.followed_by([answer], keeps_unmarked=keeps_unmarked)
             results.put(student_id, [(question, tally)], answer.number, answer.submit_ms)
             if not record.answers_expired:
                 store.annotate_set(record, answers_expired=True, keeps_results=True)

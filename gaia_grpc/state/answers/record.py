@@ -99,12 +99,15 @@ class Tally(NamedTuple):
     tries: int = 0
     outcome: Outcome = answer_pb2.OUTCOME_UNSPECIFIED
 
-    def followed_by(self, answers: Iterable[Answer]) -> Tally:
-        """Adds later tries. A right try counts, and otherwise the last one."""
+    def followed_by(self, answers: Iterable[Answer], *, keeps_unmarked: bool = True) -> Tally:
+        """Adds later tries. A right try counts, else one without a mark, else the last one."""
         tries, outcome = self
         for answer in answers:
             tries += 1
-            if outcome != answer_pb2.OUTCOME_CORRECT:
+            if keeps_unmarked and outcome == answer_pb2.OUTCOME_UNMARKED:
+                if answer.outcome == answer_pb2.OUTCOME_CORRECT:
+                    outcome = answer.outcome
+            elif outcome != answer_pb2.OUTCOME_CORRECT:
                 outcome = answer.outcome
         return Tally(tries, outcome)
 

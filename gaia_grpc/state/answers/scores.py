@@ -52,7 +52,8 @@ class Scores:
             tries, outcome = self._results.tally(question, student_id).followed_by(stored)
             if tries:
                 outcomes.append(outcome)
-                never_marked += outcome == answer_pb2.OUTCOME_UNMARKED and not stored
+                if outcome == answer_pb2.OUTCOME_UNMARKED:
+                    never_marked += all(each.outcome != outcome for each in stored)
                 question_id = question.content.question_id
                 found.questions.add(question_id=question_id, tries=tries, outcome=outcome)
         if outcomes and not only_deleted and is_whole(record):

@@ -68,6 +68,22 @@ def test_a_result_follows_marks_and_a_corrected_key(room):
     assert score(room.results()[0]) == (2, 3, 1)
 
 
+@pytest.mark.parametrize(("level", "deleted"), [(32, WRONG), (33, UNMARKED)])
+def test_a_wrong_try_hides_no_earlier_one_without_a_mark(level, deleted):
+    room = OwnClass(level=level, questions=(TEXT,))
+    room.hand_in("It is light")
+    room.wait(DAY_MS)
+    room.hand_in("It is cold")
+    last = room.ask(list_answers=room.room).list_answers.answers[1].answer_id
+    room.do(mark_answers={**room.room, "answer_ids": [last], "verdict": "VERDICT_WRONG"})
+    seen = []
+    for length_ms in (0, TEXTS_MS - DAY_MS, DAY_MS):
+        room.wait(length_ms)
+        [result] = room.results()
+        seen.append((len(room.texts()), result.questions[0].outcome, result.score.never_marked))
+    assert seen == [(2, UNMARKED, 0), (1, UNMARKED, 1), (0, deleted, deleted == UNMARKED)]
+
+
 def test_an_earlier_try_that_the_teacher_marks_right_counts(room):
     room.hand_in("It is light", 2)
     first = room.ask(list_answers=room.room).list_answers.answers[3].answer_id

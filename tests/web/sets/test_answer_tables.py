@@ -31,6 +31,13 @@ def test_an_earlier_right_try_counts_and_an_unmarked_one_is_in_no_share():
     assert shares[-1] == 13  # 1 of 8
 
 
+def test_a_wrong_try_hides_no_earlier_one_without_a_mark():
+    both = tables([[0, WRONG], [WRONG]])
+    both.deleted["s1", "q"] = answer_pb2.QuestionResult(tries=1, outcome="OUTCOME_UNMARKED")
+    stored, deleted, _ = both.by_student("5b")[1]
+    assert (stored[3:], deleted[3:]) == ((0, 1, 1, "open"), (0, 1, 0, "never_marked"))
+
+
 def test_once_answers_are_deleted_there_are_no_totals():
     _, rows = tables([[RIGHT], []], expired=True).by_student("5b")
     assert [row[3:] for row in rows] == [(None, None, None, 1), (None, None, None, "deleted")]

@@ -44,11 +44,13 @@ export const outcomeOf = ({ mark }) =>
   verdictOf(mark) ?? (mark.state === "ANSWER_STATE_RECEIVED" ? "received" : "open");
 
 /**
- * Returns the right try, or else the last: the teacher may have found an earlier one right.
+ * Returns the right try, or else the last without a mark, or else the last: any may be right.
  * @param {Tries} tries
  */
 export const countedTry = (tries) =>
-  tries.find((each) => outcomeOf(each) === "correct") ?? /** @type {Answer} */ (tries.at(-1));
+  tries.find((each) => outcomeOf(each) === "correct") ??
+  tries.findLast((each) => outcomeOf(each) === "open") ??
+  /** @type {Answer} */ (tries.at(-1));
 
 /**
  * Returns the number of a try, from 1.
