@@ -6,7 +6,8 @@ import { saveCsv } from "../csv.js";
 import { html } from "../html.js";
 import { answers, board, dateOf, sets as words } from "../words.js";
 import { Copy, StaleCopies } from "./copies.js";
-import { CHOICE, DRAFT, FREE, NUMBER, OPEN, useAct } from "./data.js";
+import { CHOICE, DRAFT, FREE, OPEN, useAct } from "./data.js";
+import { allWithSign } from "./decimals.js";
 import { isBlank, MOST_QUESTIONS, missing, toEdit, toSave, useDraft } from "./draft.js";
 import { Bar, Frame, Gone, Refusal } from "./frame.js";
 import { confirmOpening } from "./homework.js";
@@ -63,7 +64,7 @@ function Editor(props) {
   /**
    * @param {Edited[]} next
    * @param {number} place
-   * @param {{ title: string, decimalComma: boolean }} [others]
+   * @param {{ title: string }} [others]
    */
   const setQuestions = (next, place, others) => {
     change({ questions: next.length ? next : [toEdit({ kind: CHOICE })], ...others });
@@ -141,15 +142,16 @@ function Editor(props) {
   /** @param {Table} read */
   const take = (read) => {
     const kept = questions.filter((each) => !isBlank(each));
-    const decimalComma = kept.some((each) => each.kind === NUMBER)
-      ? draft.decimalComma
-      : read.decimal_comma;
     setQuestions([...kept, ...read.questions.map(toEdit)], kept.length, {
       title: draft.title || read.title,
-      decimalComma,
     });
     setImported(read);
     setDialog("");
+  };
+  /** @param {FieldEvent} event */
+  const setSign = ({ target }) => {
+    const decimalComma = target.value === ",";
+    change({ decimalComma, questions: allWithSign(questions, decimalComma) });
   };
   const saveTable = async () => {
     const done = await action.act("write_set", {
@@ -190,6 +192,9 @@ function Editor(props) {
       <div class="stack fields">
         <label><b>${words.setTitle}</b><input name="title" maxlength="120" autocomplete="off" dir="auto" placeholder=${words.untitled(dateOf(Date.now()))}
           value=${draft.title} onInput=${(/** @type {FieldEvent} */ event) => change({ title: event.target.value })} /></label>
+        <label><b>${words.decimalSign}</b><select name="sign" value=${draft.decimalComma ? "," : "."} onChange=${setSign}>
+          <option value=".">${words.decimalPoint}</option><option value=",">${words.decimalComma}</option>
+        </select></label>
         <ol class="order">${questions.map((each, place) => html`<${Entry} key=${place} question=${each} place=${place} isChosen=${place === at} onChoose=${choose} />`)}</ol>
         <p class="do">
           <button disabled=${questions.length >= MOST_QUESTIONS} onClick=${add}>+ ${answers.question}</button>
@@ -233,7 +238,7 @@ function Editor(props) {
         </p>
       </div>
     </main>
-    ${dialog === "import" && html`<${Import} socket=${socket} classroomId=${classroomId} room=${MOST_QUESTIONS - questions.filter((each) => !isBlank(each)).length} onRead=${take} onClose=${() => setDialog("")} />`}
+    ${dialog === "import" && html`<${Import} socket=${socket} classroomId=${classroomId} decimalComma=${draft.decimalComma} room=${MOST_QUESTIONS - questions.filter((each) => !isBlank(each)).length} onRead=${take} onClose=${() => setDialog("")} />`}
     ${dialog === "copy" && html`<${Copy} ...${props} onClose=${() => setDialog("")} />`}`;
 }
 

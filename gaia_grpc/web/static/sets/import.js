@@ -2,6 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { html } from "../html.js";
 import { sets as words } from "../words.js";
+import { allWithSign } from "./decimals.js";
 import { Dialog, Refusal } from "./frame.js";
 import { onlyPicked, Questions, usePicks } from "./picks.js";
 import { upload } from "./upload.js";
@@ -24,10 +25,10 @@ const UNSURE_COLUMNS = [
 ];
 
 /**
- * @param {{ socket: Socket, classroomId: string, room: number, onRead: (read: Table) => void, onClose: () => void }} props
+ * @param {{ socket: Socket, classroomId: string, decimalComma: boolean, room: number, onRead: (read: Table) => void, onClose: () => void }} props
  *   `room` is the number of questions that the set can still take.
  */
-export function Import({ socket, classroomId, room, onRead, onClose }) {
+export function Import({ socket, classroomId, decimalComma, room, onRead, onClose }) {
   const [asked, ask] = useState(/** @type {Asked | null} */ (null));
   const [got, setGot] = useState(
     /** @type {{ to?: Asked, read?: Table, refusal?: Refused }} */ ({}),
@@ -42,7 +43,10 @@ export function Import({ socket, classroomId, room, onRead, onClose }) {
       ...asked.reading,
     };
     upload(socket, "read_set", asked.source, fields).then(
-      (read) => isWanted && setGot({ to: asked, read }),
+      (read) => {
+        const questions = allWithSign(read.questions, decimalComma);
+        if (isWanted) setGot({ to: asked, read: { ...read, questions } });
+      },
       (refusal) => isWanted && setGot({ to: asked, refusal }),
     );
     return () => {
