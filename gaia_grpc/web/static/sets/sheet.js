@@ -1,4 +1,6 @@
 // The table of the grid: a row for each student with her score, a column for each question with its share.
+import { render } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { shown } from "../answers/piles.js";
 import { icon } from "../board/draw.js";
 import { nameOf } from "../board/names.js";
@@ -27,19 +29,72 @@ import { Sign } from "./student.js";
 /** @param {Question} question */
 const widthOf = ({ kind }) => (kind === CHOICE || kind === NUMBER ? "brief" : "long");
 
+/** What fits across a sheet of paper, and the share of a column in it. */
+const PAPER = { all: 12, brief: 2, long: 3 };
+const PRINT_EVENTS = ["beforeprint", "afterprint"];
+
+/**
+ * Returns the places of the questions in each table on paper.
+ * @param {Question[]} questions
+ */
+function splitForPaper(questions) {
+  /** @type {number[][]} */
+  const tables = [];
+  let left = 0;
+  for (const [at, each] of questions.entries()) {
+    const width = PAPER[widthOf(each)];
+    if (width > left) {
+      tables.push([]);
+      left = PAPER.all;
+    }
+    tables.at(-1)?.push(at);
+    left -= width;
+  }
+  return tables;
+}
+
+/**
+ * Returns the `ref` of an element that has the tables while the page is printed. At other times they
+ * would double the work for each answer. They are drawn at once, since printing waits for nothing.
+ * @param {SheetProps} props
+ */
+function usePaper(props) {
+  const paper = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => {
+    /** @param {Event} event */
+    const draw = ({ type }) => {
+      const tables = (type === "beforeprint" ? splitForPaper(props.questions) : []).map(
+        (places) => html`<${Table} ...${props} standingOf=${undefined} places=${places} />`,
+      );
+      if (paper.current) render(tables, paper.current);
+    };
+    for (const each of PRINT_EVENTS) addEventListener(each, draw);
+    return () => {
+      for (const each of PRINT_EVENTS) removeEventListener(each, draw);
+    };
+  });
+  return paper;
+}
+
 /** @param {SheetProps} props */
 export function Sheet(props) {
-  const { set, questions, ids, standingOf } = props;
+  return html`<div class="on-paper" ref=${usePaper(props)}></div>
+    <div class="sheet" role="group" aria-label=${props.set.title} tabindex="0"><${Table} ...${props} places=${[...props.questions.keys()]} /></div>`;
+}
+
+/** @param {SheetProps & { places: number[] }} props `places` are those of the questions to show. */
+function Table(props) {
+  const { set, questions, ids, standingOf, places } = props;
   const most = hasLostAnswers(set) ? 0 : questions.filter(({ kind }) => kind !== FREE).length;
-  return html`<div class="sheet" role="group" aria-label=${set.title} tabindex="0"><table>
+  return html`<table>
     <thead><tr>
       <th scope="col">${words.columns.name}</th>
       ${standingOf && html`<th scope="col" class="where">${words.now}</th>`}
       ${most > 0 && html`<th scope="col" class="score">${words.columns.score}</th>`}
-      ${questions.map((each, at) => html`<${Heading} key=${each.questionId} ...${props} question=${each} number=${at + 1} />`)}
+      ${questions.map((each, at) => places.includes(at) && html`<${Heading} key=${each.questionId} ...${props} question=${each} number=${at + 1} />`)}
     </tr></thead>
     <tbody>${ids.map((id) => html`<${Row} key=${id} ...${props} id=${id} most=${most} />`)}</tbody>
-  </table></div>`;
+  </table>`;
 }
 
 /** @param {SheetProps & { question: Question, number: number }} props */
@@ -59,8 +114,8 @@ function Heading({ set, tries, ids, hardIds, question, number }) {
   </th>`;
 }
 
-/** @param {SheetProps & { id: string, most: number }} props */
-function Row({ set, questions, tries, standingOf, asking, openId, id, most }) {
+/** @param {SheetProps & { id: string, most: number, places: number[] }} props */
+function Row({ set, questions, tries, standingOf, asking, openId, id, most, places }) {
   const own = questions.map(({ questionId }) => tries(questionId).get(id));
   const standing = standingOf?.(id);
   const isExpired = hasLostAnswers(set) || (set.resultsExpired && !own.some(Boolean));
@@ -71,6 +126,7 @@ function Row({ set, questions, tries, standingOf, asking, openId, id, most }) {
     ${most > 0 && html`<td class="score">${own.some(Boolean) && html`<b>${countOutcomes(own).correct}</b>/${most}`}</td>`}
     ${questions.map(
       (each, at) =>
+        places.includes(at) &&
         html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${isExpired} isWriting=${standing?.writing.includes(each.questionId)} />`,
     )}
   </tr>`;
