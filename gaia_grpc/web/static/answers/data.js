@@ -40,16 +40,26 @@ export function useAnswers(socket, classroomId, questionId = "") {
   return found?.classroomId === classroomId ? found : null;
 }
 
-// Returns the answers as they will be once the teacher's marks are saved, oldest first, and what marks:
-// { answers, mark(answers, verdict, hint), undo(), last, unsaved, refusal }.
-export function useMarks(socket, classroomId, stored) {
-  const [, redraw] = useState();
-  const own = useRef({ shown: new Map(), steps: [], queue: Promise.resolve(), unsaved: 0, refusal: "" }).current;
+// Returns what keeps the teacher's marks by question. It outlasts a look at another question, so that
+// she can still undo a mark, and hears of one that was refused.
+export function useMarkings() {
+  const markings = useRef(new Map()).current;
   useEffect(() => {
-    const warn = (event) => own.unsaved && event.preventDefault();
+    const warn = (event) => [...markings.values()].some((each) => each.unsaved) && event.preventDefault();
     addEventListener("beforeunload", warn);
     return () => removeEventListener("beforeunload", warn);
   }, []);
+  return (key) => {
+    if (!markings.has(key)) markings.set(key, { shown: new Map(), steps: [], queue: Promise.resolve(), unsaved: 0, refusal: "" });
+    return markings.get(key);
+  };
+}
+
+// Returns the answers as they will be once the teacher's marks are saved, oldest first, and what marks:
+// { answers, mark(answers, verdict, hint), undo(), last, unsaved, refusal }.
+export function useMarks(socket, classroomId, stored, own) {
+  [, own.redraw] = useState();
+  const redraw = (state) => own.redraw(state); // the component may be another one by then
 
   const send = (ids, verdict, hint, markOf, step) => {
     const marks = new Map(ids.map((id) => [id, markOf(id)]));

@@ -9,7 +9,7 @@ import { Plain, Waiting } from "../entry.js";
 import { html } from "../html.js";
 import { OPEN, TEXT, useSet } from "../sets/data.js";
 import { answers as words, board, common, exactTimeOf, sets, term } from "../words.js";
-import { openOf, useAnswers } from "./data.js";
+import { openOf, useAnswers, useMarkings } from "./data.js";
 import { QuestionForm } from "./form.js";
 import { Question } from "./question.js";
 
@@ -26,6 +26,7 @@ function listed(questions, known, setId) {
 
 export function Page({ parts: [classroomId, questionId], socket, state, go }) {
   const found = useAnswers(socket, classroomId, questionId);
+  const markingOf = useMarkings();
   const [form, setForm] = useState(""); // "new" or "edit"
   const [awaited, setAwaited] = useState(""); // a saved question of which the socket has not told yet
   const className = found?.classroom?.name || classroomId;
@@ -87,7 +88,7 @@ export function Page({ parts: [classroomId, questionId], socket, state, go }) {
             : form === "edit"
               ? html`<${QuestionForm} key=${`edit ${questionId}`} question=${question} ...${shared} />`
               : html`<${Question} key=${questionId} socket=${socket} classroomId=${classroomId} question=${question} stored=${found.answers}
-                  onEdit=${() => (question.setId ? go(pageAddress("edit", classroomId, question.setId)) : setForm("edit"))} />`}
+                  marking=${markingOf(`${classroomId}\n${questionId}`)} onEdit=${() => (question.setId ? go(pageAddress("edit", classroomId, question.setId)) : setForm("edit"))} />`}
       </div>
       ${[undefined, TEXT].includes(question?.kind) && html`<${Honesty} />`}
     </main>

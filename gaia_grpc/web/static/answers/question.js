@@ -17,8 +17,8 @@ const KEYS = { 1: "correct", 2: "wrong", 3: "hint" };
 // Choices and numbers are marked at the hand-in, and free answers never.
 const isJudged = ({ kind = "QUESTION_KIND_TEXT" }) => kind === "QUESTION_KIND_TEXT";
 
-export function Question({ socket, classroomId, question, stored, onEdit }) {
-  const marks = useMarks(socket, classroomId, stored);
+export function Question({ socket, classroomId, question, stored, marking, onEdit }) {
+  const marks = useMarks(socket, classroomId, stored, marking);
   const byId = new Map(marks.answers.map((each) => [each.answerId, each]));
   const layout = useLayout(byId);
   const [hinted, setHinted] = useState(null); // the card whose hint is being written
