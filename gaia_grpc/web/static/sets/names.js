@@ -16,6 +16,7 @@ import { Pasted, useNames } from "./pasted.js";
 
 const MOST_STUDENTS = 60;
 const LONGEST_NAME = 60;
+const EMPTY = { reason: "NAME_EMPTY" }; // a required field still takes spaces
 const FIRST_TEACHER = "teacher"; // where all have one link, and nobody has said who they are
 
 /** @param {Shell & { parts: [classroomId?: string] }} props */
@@ -55,11 +56,12 @@ function Create({ socket, state, go }) {
     event.preventDefault();
     const names = await field.settle();
     if (!names) return;
-    const wrong = fault(names, names.length);
+    const name = event.target.elements.title.value.trim();
+    const wrong = name ? fault(names, names.length) : EMPTY;
     if (wrong) return action.refuse(wrong);
     const teacherId = me.value || FIRST_TEACHER;
     const done = await action.act("put_own_class", {
-      name: event.target.elements.title.value.trim(),
+      name,
       teacher_id: teacherId,
       add_names: names,
     });
@@ -103,13 +105,14 @@ function Change(props) {
     if (!added) return;
     const wrong = isOwn && fault(added, members.length - leaving.length + added.length);
     if (wrong) return action.refuse(wrong);
-    if (leaving.length && !confirm(words.reallyRemove(leaving.map(fullNameOf)))) return;
     const names = Object.fromEntries(
       Object.entries(typed)
         .filter(([id]) => !leaving.includes(id))
         .map(([id, name]) => [id, name.trim()]),
     );
     const title = event.target.elements.title?.value.trim() ?? className;
+    if (isOwn && [title, ...Object.values(names)].includes("")) return action.refuse(EMPTY);
+    if (leaving.length && !confirm(words.reallyRemove(leaving.map(fullNameOf)))) return;
     const change = {
       name: title === className ? "" : title,
       names,
