@@ -337,7 +337,8 @@ async def test_a_retry_may_read_fewer_messages_than_arrived_during_the_failed_at
 
 async def test_a_sleep_or_map_with_the_name_of_a_mailbox_counts_as_no_message(rig):
     @rig.app.task("part")
-    async def part(_: int) -> None: ...
+    async def part(_: int) -> None:
+        pass
 
     @rig.app.flow("sync")
     async def sync(number: int) -> str:
