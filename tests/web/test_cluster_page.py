@@ -630,9 +630,9 @@ async def test_a_flow_with_children_names_a_wait_that_ends_next_year(site: Site)
     await tasks.release(flow, wait_for_children=True)
     await sessions.deregister(session_id)
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow.task_id}")) as operator:
-        await expect(operator.page.locator(".waits p")).to_have_text(
-            [re.compile(r"^Waits for verdict until \w{3} \d+, \d{4} "), "Waits for 1 child."]
-        )
+        # 365 days after the first day of a leap year is its last.
+        end = re.compile(r"^Waits for verdict until (\w{3} \d+, \d{4}|Dec 31) \d\d:")
+        await expect(operator.page.locator(".waits p")).to_have_text([end, "Waits for 1 child."])
     await tasks.cancel(flow.task_id)
 
 
