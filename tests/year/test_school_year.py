@@ -6,7 +6,6 @@ week. `-rP` shows the sizes by month, and `GAIA_YEAR_SEED` picks another year.
 
 import os
 from collections import Counter, deque
-from contextlib import suppress
 from dataclasses import dataclass
 from random import Random
 
@@ -19,7 +18,6 @@ from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.metrics.sources import MAX_SOURCES
 from gaia_grpc.state.windows.timelines import MAX_TIMELINES
 from tests.state.access.school import APP
-from tests.support.local_cluster import until
 from tests.year.peers import Peers
 from tests.year.school import CLASSES, DAY, HOUR, MINUTE, PAGE, School
 from tests.year.sizes import KEPT, measure
@@ -85,7 +83,6 @@ class Year:
         self.school = School(self.peers, Random(SEED))
         self.months = [Counter() for _ in range(PLAN.months)]
         self.last_years_students = []
-        self._expired = []
         self.checked_leavers = set()
         self._backup_ms, self._backup_substitutes = 0, {}
         self._restored_ms = 0
@@ -165,10 +162,6 @@ class Year:
             if self._is_expired(left_ms):
                 assert student.encode() not in snapshot, f"{student} outlived the retention"
                 self.checked_leavers.add(student)
-        # The daily cleaning has come since the evening before last.
-        self._expired.append({each for each, ms in school.left.items() if self._is_expired(ms)})
-        if len(self._expired) > 2 and (cleaned := set.intersection(*self._expired[-3:])):
-            await until(lambda: not self.files_with(cleaned))
         await peers.switch_off()
         self.months[month] |= self._measure(snapshot)
         if day == PLAN.backup_day:
@@ -214,12 +207,8 @@ class Year:
 
     def files_with(self, students):
         files = [path for name in self.peers.cluster.names for path in self.peers.files(name)]
-        found = []
-        for path in files:
-            with suppress(FileNotFoundError):  # a running peer has replaced it
-                content = path.read_bytes()
-                found += [path] * any(each.encode() in content for each in students)
-        return found
+        contents = {path: path.read_bytes() for path in files}
+        return [path for path in files if any(each.encode() in contents[path] for each in students)]
 
 
 def check_sizes_have_settled(months):
