@@ -7,17 +7,15 @@ leave it. No error tells whether other calls would fail too: model.py finds that
 from __future__ import annotations
 
 import enum
-import math
 import re
 from collections.abc import Mapping
-from contextlib import suppress
 from datetime import UTC, datetime
-from email.utils import parsedate_to_datetime
+
+from gaia_grpc.common.retry_after import retry_after_s
 
 BLOCKED_PAUSE_S = 300.0
 COSTLY_PAUSE_S = 90.0
 """Where each try costs money, a backoff would try too often. It is long enough for an alert."""
-MAX_PAUSE_S = 3_600.0
 BY_STATUS = {
     401: "refuses the key",
     402: "asks for payment",
@@ -113,17 +111,3 @@ def status_error(status: int, headers: Mapping[str, str], body: str) -> ModelErr
         return ModelError(Trouble.REJECTED, BY_STATUS.get(status, "rejects the request"), status)
     trouble = Trouble.UNKNOWN if status in TIMED_OUT else Trouble.TRANSIENT
     return ModelError(trouble, BY_STATUS.get(status, "has failed"), status, after_s)
-
-
-def retry_after_s(headers: Mapping[str, str], now: datetime) -> float | None:
-    """Returns the wait that the headers ask for; None for nonsense or a date in the past."""
-    waits: list[float] = []
-    header = headers.get("retry-after", "")
-    with suppress(ValueError):
-        waits.append(float(headers.get("retry-after-ms", "")) / 1_000)
-    with suppress(ValueError):
-        waits.append(float(header))
-    with suppress(ValueError, OverflowError):
-        moment = parsedate_to_datetime(header)
-        waits.append((moment.replace(tzinfo=moment.tzinfo or UTC) - now).total_seconds())
-    return next((min(each, MAX_PAUSE_S) for each in waits if 0 < each < math.inf), None)

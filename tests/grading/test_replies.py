@@ -11,9 +11,10 @@ import pytest
 
 from gaia_grpc.cli.workers import choices
 from gaia_grpc.client import Usage
+from gaia_grpc.common.retry_after import retry_after_s
 from gaia_grpc.errors import ConfigError, StartupError
 from gaia_grpc.grading.corpus import Exercise
-from gaia_grpc.grading.failures import NO_STORE, Trouble, retry_after_s, status_error
+from gaia_grpc.grading.failures import NO_STORE, Trouble, status_error
 from gaia_grpc.grading.marks import Marked, Question
 from gaia_grpc.grading.model import Graded, Remedy, hold_trial
 from tests.support.ports import free_port
