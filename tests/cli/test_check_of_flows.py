@@ -79,14 +79,14 @@ async def test_the_check_names_flows_that_no_longer_fit_and_changes_nothing(gaia
                 await process.stop()
 
             code, text, _ = gaia("tasks", "check", "old:app", "--limit", "1", **operator)
-            assert (code, text) == (0, "the code fits 1 of 1 unfinished flow\n")
+            assert (code, text) == (0, "the code fits 1 of 1 task\n")
             code, text, notes = gaia(
                 "tasks", "check", "new", "--type", "review", "--json", **worker
             )
             assert (code, notes.splitlines()[0]) == (1, "importing")
             [group] = json.loads(text)["unfit"]
             assert (group["count"], sorted(group["task_ids"])) == (2, ids)
-            assert group["cause"].startswith("it skips the step 'draft'")
+            assert group["cause"].endswith("'outline' where it had called the step 'draft'")
             assert not [each async for each in client.schedules.list()]
 
         code, _, error = gaia("tasks", "check", "new", **as_role("reader"))
@@ -111,11 +111,21 @@ def test_a_long_check_shows_its_progress_and_a_table_of_causes(monkeypatch, caps
     monkeypatch.setattr(check, "time", type("Clock", (), {"monotonic": count(0, 0.5).__next__}))
     assert main(["tasks", "check", "tasks:app"]) == 1
     text, notes = capsys.readouterr()
-    assert notes.splitlines() == ["checked 4 flows ...", "checked 8 flows ..."]
+    assert notes.splitlines() == ["checked 4 tasks ...", "checked 8 tasks ..."]
     assert [each.split() for each in text.splitlines()[1:]] == [
         ["4", "chat", "t-1", "t-2", "NameError:", "[2J"],
         ["NOT", "CHECKED", "TYPE", "EXAMPLES", "CAUSE"],
         ["2", "chat", "t-3", "it", "hangs"],
-        ["keep", "the", "patch", "prompt-2:", "it", "is", "False", "in", "5", "flows"],
-        ["the", "code", "fits", "3", "of", "9", "unfinished", "flows"],
+        ["keep", "the", "patch", "prompt-2:", "it", "is", "False", "in", "5", "tasks"],
+        ["the", "code", "fits", "3", "of", "9", "tasks"],
     ]
+
+
+@pytest.mark.parametrize(("field", "code"), [("unchecked", 1), ("changed_arguments", 0)])
+def test_an_unchecked_task_fails_the_check_and_a_changed_argument_is_only_listed(
+    field, code, monkeypatch, capsys
+):
+    result = FlowCheck(1, **{field: [FlowGroup("chat", "its cause", 1, ["t-1"])]})
+    monkeypatch.setattr("gaia_grpc.cli.workers.running.check_module", lambda *_: result)
+    assert main(["tasks", "check", "tasks:app"]) == code
+    assert "its cause" in capsys.readouterr().out

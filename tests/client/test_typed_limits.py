@@ -8,6 +8,7 @@ import anyio
 import pytest
 
 from gaia_grpc.app import After, Mailbox, sleep, step
+from gaia_grpc.client import Fail
 from gaia_grpc.client._typed.waits import _limits, _mailboxes
 from tests.client import timer_shapes
 from tests.client.test_typed_mailboxes import inbox
@@ -96,10 +97,9 @@ async def test_io_outside_steps_beside_a_wait_is_reported(io, place, caplog):
             await query(io())
 
     runs = []
-    await attempt(body)
-    stalled, skipped = warnings(caplog, ".")
-    assert stalled == IN_IO.format("query")
-    assert "it skips the signal 'verdict'" in skipped  # the second run returns at once
+    with pytest.raises(Fail, match="returns where it had called the signal 'verdict'"):
+        await attempt(body)  # the second run returns at once
+    assert warnings(caplog, ".") == [IN_IO.format("query")]
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,8 @@ GUIDE = Path(__file__).parents[2] / "docs/workers/typed-tasks.md"
 
 
 @pytest.fixture
-def recipes():
+def recipes(monkeypatch):
+    monkeypatch.setattr("gaia_grpc.client._typed.replay._retrying.FIRST_DELAY_S", 0)
     [code] = re.findall(r"(?s)## Recipes\s+```python(.*?)```", GUIDE.read_text(encoding="utf-8"))
     module = ModuleType("recipes")
     exec(code, vars(module))
@@ -38,7 +39,7 @@ async def test_a_model_call_is_retried_within_one_attempt_and_then_stored(recipe
 
 
 async def test_a_retry_reserves_the_seat_that_it_had_released(recipes):
-    statuses, store = [503, 200], {}
+    statuses, store = [503, 503, 503, 200], {}
 
     def respond(request):
         choice = {"index": 0, "message": {"role": "assistant", "content": "Welcome"}}

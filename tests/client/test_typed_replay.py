@@ -7,7 +7,7 @@ from contextlib import suppress
 import anyio
 import pytest
 
-from gaia_grpc.app import App, step
+from gaia_grpc.app import App, sleep, step
 from gaia_grpc.client import Fail, Pause, Retry, current_job
 from gaia_grpc.client._typed.replay._order import MARGIN_S, UNEXPECTED_CALL_WAIT_S
 from gaia_grpc.common.task_parts import read_steps
@@ -76,7 +76,7 @@ async def test_a_race_keeps_its_only_winner():
 
 @pytest.mark.parametrize("error", [OSError(), Pause(), asyncio.CancelledError()])
 @in_virtual_time
-async def test_failed_steps_run_again_after_an_attempt_that_raised(error):
+async def test_failed_steps_that_no_step_has_followed_run_again_after_an_attempt_that_raised(error):
     calls, store, sizes = [], {}, set()
 
     async def best() -> None:
@@ -85,10 +85,10 @@ async def test_failed_steps_run_again_after_an_attempt_that_raised(error):
         raise LookupError
 
     async def body():
+        await step("cheap", echo, "cheap")
         with suppress(LookupError):
             await step("best", best)
-        await step("cheap", echo, "cheap")
-        await wait()
+        await sleep("pause", 1)
         raise error
 
     for number in (1, 2, 3):
@@ -101,9 +101,8 @@ async def test_failed_steps_run_again_after_an_attempt_that_raised(error):
 
 
 @pytest.mark.parametrize("names", ["bc", "ac", "xabc", "xbyc", "cba", "xyz"])
-@pytest.mark.parametrize("is_concurrent", [False, True])
 @in_virtual_time
-async def test_changed_code_has_at_most_one_long_wait_and_repeats_no_step(names, is_concurrent):
+async def test_changed_branches_have_at_most_one_long_wait_and_repeat_no_step(names):
     calls, store = [], {}
 
     async def pay(name) -> str:
@@ -111,16 +110,12 @@ async def test_changed_code_has_at_most_one_long_wait_and_repeats_no_step(names,
         return name
 
     async def body(names):
-        steps = [step(name, pay, name) for name in names]
-        values = await asyncio.gather(*steps) if is_concurrent else [await at for at in steps]
-        assert values == list(names)
-        await wait(names)
+        assert await asyncio.gather(*(step(name, pay, name) for name in names)) == list(names)
+        await wait()
 
     await attempt(lambda: body("abc"), store)
-    limit_s = MARGIN_S + 0.5 if is_concurrent else 0
-    assert await virtual_duration_s(attempt(lambda: body(names), store)) <= limit_s
-    limit_s = UNEXPECTED_CALL_WAIT_S if is_concurrent else 0
-    assert await virtual_duration_s(attempt(lambda: body(names), store)) <= limit_s
+    for limit_s in (MARGIN_S + 0.5, UNEXPECTED_CALL_WAIT_S):
+        assert await virtual_duration_s(attempt(lambda: body(names), store)) <= limit_s
     assert sorted(calls) == sorted({*"abc", *names})
 
 

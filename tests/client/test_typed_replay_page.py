@@ -16,7 +16,7 @@ from tests.support.virtual_time import in_virtual_time
 
 PAGE = ROOT / "docs" / "background" / "replay.md"
 TEXT = PAGE.read_text(encoding="utf-8")
-ERROR_DETAILS = re.compile(r'(?<="error":\{).*(?=\},"at")')
+DETAILS = re.compile(r'(?<="error":\{).*(?=\},"call")|(?<="call":\[)[\d,]+')
 
 
 def blocks(language):
@@ -42,7 +42,7 @@ async def test_the_example_stores_the_journals_of_the_page():
         run = asyncio.create_task(run_once(example.review.handler, claim))
         await asyncio.wait([run])
         ends.append(type(run.exception()) if run.exception() else run.result())
-        journals.append(ERROR_DETAILS.sub("...", store["checkpoint"].decode()))
+        journals.append(DETAILS.sub("...", store["checkpoint"].decode()))
         store["now_ms"] = 3 * example.DAY * 1_000
     assert journals == blocks("jsonl")
     assert calls == [["content", "spelling"], ["publish"], ["publish"]]
@@ -50,7 +50,7 @@ async def test_the_example_stores_the_journals_of_the_page():
 
 
 def test_each_invariant_names_a_test_of_the_linked_file():
-    rows = re.findall(r"^\| [A-Z].*$", TEXT, re.M)
+    rows = re.findall(r"^\| [A-Z].*$", TEXT.partition("## Invariants")[2], re.M)
     assert rows
     for row in rows:
         [(name, link)] = re.findall(r"\[`(test_\w+)`\]\((\S+)\)", row)

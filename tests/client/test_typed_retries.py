@@ -89,11 +89,13 @@ async def test_a_fallback_stays_if_a_child_or_a_later_step_fails(then):
     assert (flow.answers, flow.published) == (["best"], ["title", "bad"])
 
 
-@pytest.mark.parametrize("then", [lambda flow: throw(flow.caught), lambda _: throw(OSError())])
-async def test_a_retry_on_another_path_replaces_only_the_children_that_differ(then):
+async def test_a_retry_on_another_path_replaces_only_the_children_that_differ():
+    async def then(flow):
+        raise Retry from flow.caught
+
     flow = Fallback(OSError("a"), OSError("b"), OSError("a"), "best")
     for _ in range(3):
-        with pytest.raises(OSError, match=r"^[ab]?$"):
+        with pytest.raises(Retry):
             await flow.run(then)
     assert await flow.run() == ["title", "best"]
     assert flow.published == ["title", "a", "b", "best"]
@@ -296,7 +298,7 @@ async def test_a_retry_repeats_all_steps_that_one_timeout_has_cancelled():
 
 
 @in_virtual_time
-async def test_a_step_that_finished_while_the_final_error_was_handled_is_named(caplog):
+async def test_a_step_that_finished_while_the_final_error_was_handled_is_named():
     steps = Steps("mail", "charge")
 
     async def charge():
@@ -309,9 +311,8 @@ async def test_a_step_that_finished_while_the_final_error_was_handled_is_named(c
         await steps.send()
         await asyncio.gather(charge(), steps("sibling", 1))
 
-    assert await steps.retried(body) == {"charge"}
-    [warning] = caplog.messages
-    assert "the steps 'release' while" in warning
+    with pytest.raises(Fail, match="since 'release' has followed the failure of 'charge'"):
+        await attempt(body)
 
 
 async def test_a_retry_from_the_start_repeats_steps_and_children_once(caplog):

@@ -8,7 +8,7 @@ import pytest
 from pydantic import Field
 
 from gaia_grpc.app import After, App, Mailbox, Signal, patched, sleep, step
-from gaia_grpc.client import Fail, current_job
+from gaia_grpc.client import Fail, Retry, current_job
 from gaia_grpc.client._typed.stand_ins import _local
 from tests.client.test_typed_retries import throw
 from tests.client.test_typed_waits import DAY, child, race
@@ -58,22 +58,6 @@ async def test_a_second_call_of_local_resumes_the_round():
     assert (await flow_of(body).local(0, store), calls) == ("done", [0, 1, "failed", 2])
 
 
-async def test_a_retry_may_continue_after_a_new_step_on_another_path():
-    async def body(flow, number):
-        if number:
-            return "done"
-        if not attempts:
-            attempts.append(await step("tell-student", int))
-            raise ConnectionError
-        await step("draft", int)
-        return flow.continue_as_new(1)
-
-    attempts, store = [], {}
-    with pytest.raises(ConnectionError):
-        await flow_of(body).local(0, store)
-    assert await flow_of(body).local(0, store) == "done"
-
-
 async def test_a_retry_may_continue_without_the_step_that_has_handled_its_error():
     async def body(flow, number):
         if number:
@@ -81,42 +65,34 @@ async def test_a_retry_may_continue_without_the_step_that_has_handled_its_error(
         if not store.get("last_error"):
             try:
                 await step("model", throw, ConnectionError())
-            finally:
+            except ConnectionError as error:
                 await step("tell-student", int)
+                raise Retry from error
         return flow.continue_as_new(1)
 
-    with pytest.raises(ConnectionError):
+    with pytest.raises(Retry):
         await flow_of(body).local(0, store := {})
     assert await flow_of(body).local(0, store) == "done"
 
 
-async def test_a_later_retry_may_continue_without_a_step_that_an_earlier_one_has_skipped():
-    async def body(flow, number):
-        if number:
-            return "done"
-        await (sleep("pause", 1) if attempt else step("tell-student", int))
-        if attempt < 2:
+@pytest.mark.parametrize("has_new_step", [False, True])
+@pytest.mark.parametrize("continues", [False, True])
+async def test_a_retry_may_not_end_before_a_step_that_is_stored(continues, has_new_step):
+    async def body(flow, _):
+        if current_job().attempt == 1:
+            await step("draft", int)
             raise ConnectionError
-        return flow.continue_as_new(1)
-
-    store = {}
-    for attempt in range(2):  # noqa: B007 - the flow reads it
-        with pytest.raises(ConnectionError):
-            await flow_of(body).local(0, store)
-    attempt = 2
-    assert await flow_of(body).local(0, store) == "done"
-
-
-async def test_a_retry_may_return_its_result_before_a_step_that_is_stored():
-    async def body(*_):
-        if store.get("last_error"):
-            return "given up"
-        await step("draft", int)
-        raise ConnectionError
+        if has_new_step:
+            await step("summary", int)
+        return flow.continue_as_new(1) if continues else "given up"
 
     with pytest.raises(ConnectionError):
         await flow_of(body).local(0, store := {})
-    assert await flow_of(body).local(0, store) == "given up"
+    action = "continues as new" if continues else "returns"
+    action = "calls the step 'summary'" if has_new_step else action
+    with pytest.raises(Fail, match=f"function {action} where it had called the step 'draft'"):
+        await flow_of(body).local(0, store)
+    assert "round" not in store
 
 
 async def forgets(flow, _):
@@ -255,23 +231,21 @@ async def test_a_message_is_used_up_if_any_branch_has_got_it_before_the_call(cap
     assert caplog.messages == []
 
 
-async def test_unfinished_children_are_named_unless_the_flow_has_cancelled_them(caplog):
+async def test_an_open_map_fails_the_flow_unless_it_has_cancelled_that():
     async def body(flow, number):
         slow = child.map(f"slow-{number}", [None], delay=DAY)
         if number == 0:
-            branches.append(asyncio.create_task(slow))
-            branches.append(asyncio.create_task(sleep("long", DAY)))
-            await sleep("pause", 1)
+            await slow
         elif number == 1:
             await race(map=slow, sleep=sleep("pause", 1))
         else:
-            await slow
+            branches.append(asyncio.create_task(slow))
+            await sleep("pause", 1)
         return flow.continue_as_new(number + 1) if number < 3 else None
 
     branches = []
-    await flow_of(body).local(0)
-    [warning] = caplog.messages
-    assert warning.endswith("cancels the unfinished children of its map 'slow-0'")
+    with pytest.raises(Fail, match=r"children of the map 'slow-2'\. Await that map first"):
+        await flow_of(body).local(0)
 
 
 async def test_neither_a_running_step_nor_a_finished_map_is_named_as_unfinished(caplog):

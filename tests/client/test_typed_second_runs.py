@@ -22,9 +22,8 @@ from tests.support.virtual_time import in_virtual_time
 inbox = Mailbox("inbox", str)
 
 
-@pytest.mark.parametrize(("limit_name", "calls"), [("limit-{}", [0, 1]), ("limit", [0])])
 @in_virtual_time
-async def test_a_retry_repeats_an_undone_loser_only_beside_a_new_time_limit(limit_name, calls):
+async def test_a_retry_repeats_no_loser_of_a_race_that_a_step_has_followed():
     store, called = {}, []
 
     async def ask_model(number):
@@ -32,8 +31,7 @@ async def test_a_retry_repeats_an_undone_loser_only_beside_a_new_time_limit(limi
         await asyncio.sleep(0.1 if number else 600)
 
     async def body(number):
-        limit = sleep(limit_name.format(number), 6)
-        [winner] = await race(model=step("model", ask_model, number), limit=limit)
+        [winner] = await race(model=step("model", ask_model, number), limit=sleep("limit", 6))
         if winner == "limit":
             await step("tell-student", asyncio.sleep, 0.05)
         if not number:
@@ -42,8 +40,7 @@ async def test_a_retry_repeats_an_undone_loser_only_beside_a_new_time_limit(limi
 
     with pytest.raises(TimeoutError):
         await attempt(lambda: body(0), store)
-    assert await attempt(lambda: body(1), store) == ("model" if 1 in calls else "limit")
-    assert called == calls
+    assert (await attempt(lambda: body(1), store), called) == ("limit", [0])
 
 
 @pytest.mark.parametrize("beside", ["an old sleep", "a new step"])
@@ -171,24 +168,19 @@ def test_a_retry_repeats_the_inner_failures_from_the_stored_cause_on(outer, repe
 
 
 @in_virtual_time
-async def test_after_an_error_outside_steps_a_step_that_has_returned_since_does_not_fail_again():
-    async def ask():
-        if not errors:
-            raise ConnectionError
-
+async def test_after_an_error_outside_steps_a_step_that_has_returned_since_does_not_run_again():
     async def body():
         try:
-            await step("ask", ask)
-        except ConnectionError as error:
-            errors.append(error)
-            await step("ask", ask)
+            await step("ask", failing_once(calls))
+        except ConnectionError:
+            await step("ask", failing_once(calls))
         raise Retry
 
-    errors, store = [], {}
+    calls, store = [], {}
     for _ in range(2):
         with pytest.raises(Retry):
             await attempt(body, store)
-    assert len(errors) == 1
+    assert len(calls) == 2
 
 
 def failing_once(calls, delay_s=0):
@@ -214,28 +206,6 @@ async def test_a_retry_repeats_a_step_that_has_failed_after_the_end_of_the_attem
     with pytest.raises(Retry):
         await attempt(partial(body, True), store)
     await attempt(partial(body, False), store)
-    assert len(calls) == 2
-
-
-@in_virtual_time
-async def test_a_retry_repeats_a_caught_failure_that_a_run_between_has_skipped():
-    async def body(charges, waits_for):
-        is_paid = False
-        with suppress(ConnectionError):
-            is_paid = charges and await step("charge", failing_once(calls)) is None
-        await step("ship", int)
-        if waits_for:
-            await sleep(waits_for, DAY)
-        elif not is_paid:
-            raise Retry
-
-    calls, store = [], {"last_error": "ConnectionError"}  # so another path is no sign of new code
-    for charges in (True, False):
-        with pytest.raises(_Suspend):
-            await run_once(partial(body, charges, "delivery"), store)
-    with pytest.raises(Retry):
-        await run_once(partial(body, True, None), store)
-    await run_once(partial(body, True, None), store)
     assert len(calls) == 2
 
 

@@ -73,11 +73,11 @@ async def test_each_retry_may_replace_the_child_of_the_path_that_it_has_left():
             await step("model", model)
         except ConnectionError as error:
             await report.map("report", [str(error)])
-            raise
+            raise Retry from error
 
     reports, store = [], {}
     for _ in range(3):
-        with pytest.raises(ConnectionError):
+        with pytest.raises(Retry):
             await attempt(body, store)
     assert reports == ["outage 0", "outage 1", "outage 2"]
 
@@ -201,16 +201,16 @@ async def test_each_timeout_of_a_mailbox_takes_its_full_time_also_after_a_messag
 
 
 @in_virtual_time
-async def test_each_retry_with_a_new_time_limit_repeats_the_step_that_has_lost():
+async def test_each_retry_from_the_start_repeats_the_step_that_has_lost():
     async def body(number):
-        [winner] = await race(model=services.step("slow"), limit=sleep(f"limit-{number}", 6))
+        [winner] = await race(model=services.step("slow"), limit=sleep("limit", 6))
         if winner == "limit":
             await services.step(f"tell-student-{number}")
-            raise TimeoutError
+            raise Retry(from_start=True)
 
     services, store = Services(slow=3), {}
     for number in range(3):
-        with pytest.raises(TimeoutError):
+        with pytest.raises(Retry):
             await attempt(partial(body, number), store)
         assert services.take_calls() == ["slow", f"tell-student-{number}"]
     await attempt(partial(body, 3), store)

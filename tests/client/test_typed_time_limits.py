@@ -1,4 +1,4 @@
-"""If a retry begins a new sleep, only the calls that have lost against an old one run again."""
+"""A new sleep in a branch changes nothing about the stored races beside it."""
 
 import asyncio
 from contextlib import suppress
@@ -11,26 +11,6 @@ from gaia_grpc.client._typed.stand_ins._local import LocalChildren
 from tests.client.test_typed_second_times import Services
 from tests.client.test_typed_waits import DAY, attempt, race, verdict
 from tests.support.virtual_time import in_virtual_time
-
-
-@pytest.mark.parametrize("after", ["nothing", "a step in a branch"])
-@pytest.mark.parametrize("has_new_step", [False, True])
-@in_virtual_time
-async def test_the_loser_runs_again_without_a_wait_for_the_old_path(after, has_new_step, caplog):
-    async def first():
-        await race(model=services.step("slow"), limit=sleep("limit-1", 6))
-        if after != "nothing":
-            await asyncio.gather(services.step("tell-student"))
-        await services.step("publish")
-
-    async def retry():
-        others = {"note": step("note", asyncio.sleep, 60)} if has_new_step else {}
-        return await race(model=services.step("slow"), limit=sleep("limit-2", 1), **others)
-
-    services, store = Services(slow=1, publish=1), {}
-    with pytest.raises(ConnectionError):
-        await attempt(first, store)
-    assert (await attempt(retry, store), caplog.messages) == (["model"], [])
 
 
 @pytest.mark.parametrize(

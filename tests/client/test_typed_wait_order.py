@@ -294,15 +294,15 @@ async def test_a_message_that_was_read_at_once_counts_as_read():
 
 
 @in_virtual_time
-async def test_a_timeout_of_a_mailbox_stays_if_a_retry_has_waited_for_longer_before_it():
+async def test_a_timeout_of_a_mailbox_stays_if_a_requeue_has_waited_for_longer_before_it():
     async def body(has_pause):
         if has_pause:
             await sleep("pause", 9)
         with suppress(TimeoutError):
             return await inbox.next(timeout=1)
-        raise Retry
+        raise Fail("no answer")
 
     store = {}
     for has_pause in (False, True):
-        with pytest.raises(Retry):
+        with pytest.raises(Fail, match="no answer"):
             await attempt(partial(body, has_pause), store, signals={inbox: [After(5, "late")]})

@@ -1,4 +1,4 @@
-"""The code of waiting flows changes: the worker's warning, `App.check` and `patched`."""
+"""The code of waiting flows changes: holds, the worker's warning, `App.check` and `patched`."""
 
 import asyncio
 import math
@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 from gaia.task.v1.task_pb2 import TASK_STATE_BLOCKED, Task
 
-from gaia_grpc.app import App, Mailbox, Signal, patched, step
+from gaia_grpc.app import App, FlowCheck, FlowGroup, Mailbox, Signal, patched, sleep, step
 from gaia_grpc.client import JSON, Client, Fail, Pause, Release, Retry, Worker, current_job
 from gaia_grpc.client._typed.api import _check
 from gaia_grpc.client._typed.replay import _order
@@ -41,9 +41,12 @@ class School:
         return (await self.tasks.enqueue("flow", b"null", **options)).task_id
 
     async def work(self, function):
+        await self.work_with(self.app(function))
+
+    async def work_with(self, app):
         """Runs a worker until every task waits or has finished."""
         worker = Worker(self.client, name="w", concurrency=4)
-        await self.app(function).register(worker)
+        await app.register(worker)
         async with worker, asyncio.timeout(TIMEOUT_S):
             while (stats := await self.tasks.stats()).pending or stats.claimed:  # noqa: ASYNC110
                 await asyncio.sleep(0.005)
@@ -66,6 +69,13 @@ class School:
 
     async def result(self, task_id):
         return await self.tasks.result(task_id, codec=JSON, timeout=TIMEOUT_S)
+
+    async def hold_reason(self, task_id):
+        return (await self.tasks.get(task_id)).task.hold_reason
+
+    async def work_after_hold(self, function):
+        self.node.advance(60_000)
+        await self.work(function)
 
     async def causes(self, function, **options):
         result = await self.app(function).check(**options)
@@ -171,8 +181,15 @@ def skips(what):
     return f"it skips the {what}, or makes a new call before it"
 
 
+def differs(call, stored):
+    return f"the function calls the {call} where it had called the {stored}"
+
+
 def turns(*questions):
     return [text for each in questions for text in (each, f"About {each}")]
+
+
+LONGER_CHAT = differs("step 'answer-3'", "step 'answer-1'")
 
 
 async def all_tasks(school):
@@ -192,7 +209,8 @@ async def test_the_check_names_the_chats_that_new_code_would_spoil_and_a_patch_s
     assert await school.causes(wrap(patched_chat)) == {}
     result = await school.app(wrap(longer_chat)).check()
     [group] = result.unfit
-    assert (result.count, group.count, group.cause) == (5, 4, skips("step 'answer-1'"))
+    cause = LONGER_CHAT if wrap is not beside_stop else skips("step 'answer-1'")
+    assert (result.count, group.count, group.cause) == (5, 4, cause)
     assert len(set(group.task_ids) & set(chats[1:])) == len(group.task_ids) == 3
     [group] = (await school.app(wrap(mistyped_chat)).check()).unfit
     assert (group.count, group.cause) == (5, "NameError: name 'openning' is not defined")
@@ -212,52 +230,95 @@ async def test_the_check_names_the_chats_that_new_code_would_spoil_and_a_patch_s
     assert tries["model"] == calls + 7
 
 
-@pytest.mark.parametrize(
-    ("old", "new", "earlier", "skipped"),
-    [
-        (chat, longer_chat, ["ice", "air"], "answer-1"),
-        (beside_stop(chat), beside_stop(longer_chat), ["ice"], "answer-1"),
-        (longer_chat, chat, ["ice"], "answer-3"),
-    ],
-    ids=["longer", "beside a signal", "shorter"],
-)
-async def test_a_run_that_skips_a_stored_step_warns_once_and_continues(
-    school, old, new, earlier, skipped
-):
-    task_id = await school.start(old, *earlier)
-    await school.say(new, task_id, "wood")
+async def test_a_held_chat_takes_messages_and_answers_each_once_after_a_rollback(school):
+    task_id = await school.start(chat, "ice", "air")
+    for message in ("wood", "bye"):
+        await school.say(longer_chat, task_id, message)
+        await school.work_after_hold(longer_chat)
+    task = (await school.tasks.get(task_id)).task
+    assert task.hold_reason.startswith(f"StepChanged: {LONGER_CHAT}. Roll the code back")
+    assert (task.retry_count, tries["model"]) == (0, 2)
+    await school.work_after_hold(chat)
+    assert (await school.result(task_id), tries["model"]) == (turns("ice", "air", "wood"), 3)
+
+
+async def test_a_branch_that_skips_a_stored_step_warns_once_and_continues(school):
+    task_id = await school.start(beside_stop(chat), "ice")
+    await school.say(beside_stop(longer_chat), task_id, "wood")
     [warning] = school.take_warnings()
     assert f"the flow flow of task {task_id} " in warning
-    assert f"it skips the step '{skipped}'." in warning
-    await school.say(new, task_id, "bye")
+    assert "it skips the step 'answer-1'." in warning
+    await school.say(beside_stop(longer_chat), task_id, "bye")
     assert len(school.take_warnings()) <= 1
     assert "wood" in await school.result(task_id)
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "skipped", "warns"),
+    ("old", "new", "call", "stored"),
     [
-        (["step a", "step b"], ["step a", "step c"], "step 'b'", True),
-        (["step a", "step b"], ["step b", "step a"], "step 'a'", True),
-        (["step a"], [], "step 'a'", True),
-        (["step a"], ["step new", "step a"], "step 'a'", False),
-        (["step a"], ["step a", "step new"], "signal 'verdict'", False),
-        (["map a"], ["map b"], "map 'a'", True),
-        (["step a", "map m"], ["step a"], "map 'm'", True),
-        (["message -"], [], "mailbox 'inbox'", True),
-        (["message -", "step a"], ["step a"], "mailbox 'inbox'", True),
+        (["step a", "step b"], ["step a", "step c"], "step 'c'", "step 'b'"),
+        (["step a", "step b"], ["step b", "step a"], "step 'b'", "step 'a'"),
+        (["step a"], [], "signal 'verdict'", "step 'a'"),
+        (["step a"], ["step new", "step a"], "step 'new'", "step 'a'"),
+        (["step a"], ["step a", "step new"], "step 'new'", "signal 'verdict'"),
+        (["map a"], ["map b"], "map 'b'", "map 'a'"),
+        (["step a", "map m"], ["step a"], "signal 'verdict'", "map 'm'"),
+        (["message -", "step a"], ["step a"], "step 'a'", "mailbox 'inbox'"),
     ],
     ids=str,
 )
-async def test_each_kind_of_change_is_found_and_an_added_step_causes_no_warning(
-    school, old, new, skipped, warns
-):
+async def test_the_check_and_the_worker_find_each_kind_of_change(school, old, new, call, stored):
+    school.node.advance(5)
     task_id = await school.start(sequence(*old), *["ice"] * ("message -" in old))
     assert await school.causes(sequence(*old)) == {}
-    assert await school.causes(sequence(*new)) == {skips(skipped): [task_id]}
+    assert await school.causes(sequence(*new)) == {differs(call, stored): [task_id]}
     await school.approve(sequence(*new), task_id)
+    await school.work_after_hold(sequence(*new))
+    assert differs(call, stored) in await school.hold_reason(task_id)
+    await school.work_after_hold(sequence(*old))
     assert (await school.result(task_id))[-1] == "good"
-    assert {skipped in each for each in school.take_warnings()} == ({True} if warns else set())
+
+
+async def test_a_flow_without_steps_that_skips_a_finished_wait_only_warns(school):
+    task_id = await school.start(sequence("message -"), "ice")
+    assert await school.causes(sequence()) == {skips("mailbox 'inbox'"): [task_id]}
+    await school.approve(sequence(), task_id)
+    assert await school.result(task_id) == ["good"]
+    assert "mailbox 'inbox'" in school.take_warnings()[0]
+
+
+@pytest.mark.parametrize("end", [Fail(), Retry(after=600)], ids=["failed", "before a retry"])
+@pytest.mark.parametrize("is_async", [True, False])
+async def test_the_check_covers_plain_and_failed_tasks_and_lists_changed_arguments(
+    school, end, is_async
+):
+    def app_with(name, student):
+        async def mark(_: None) -> None:
+            await step(name, shout_text, student)
+            raise end
+
+        def decorated(_: None) -> None:
+            return mark(None)
+
+        def in_thread(_: None) -> None:
+            tries["thread"] += 1
+            raise Retry(after=600)
+
+        app = App(school.address, discover_peers=False)
+        app.task("mark")(mark if is_async else decorated)
+        app.task("plain")(in_thread)
+        return app
+
+    task_id = (await school.tasks.enqueue("mark", b"null")).task_id
+    for payload in (b"null", b"wrong"):  # a dead letter with a wrong payload is no change
+        await school.tasks.enqueue("plain", payload)
+    await school.work_with(app_with("mark", "ana"))
+    assert await app_with("mark", "ana").check() == FlowCheck(3)
+    [group] = (await app_with("grade", "ana").check()).unfit
+    assert (group.cause, group.task_ids) == (differs("step 'grade'", "step 'mark'"), [task_id])
+    changed = FlowGroup("mark", "the step 'mark' gets other arguments", 1, [task_id])
+    assert await app_with("mark", "ben").check() == FlowCheck(3, changed_arguments=[changed])
+    assert tries["thread"] == 1
 
 
 async def test_the_check_finds_renamed_concurrent_steps_and_a_changed_value(school):
@@ -350,38 +411,11 @@ async def test_a_patch_does_not_keep_a_requeue_from_repeating_a_failed_child(sch
     assert await school.result(task_id) == "UNLUCKY"
 
 
-async def by_attempt(_: None) -> None:
-    attempt = current_job().attempt
-    await step(f"step-{attempt}", shout_text, "a")
-    await shout.map(f"map-{attempt}", ["a"])
-    await step("common", shout_text, "a")
-    if attempt == 1:
-        raise ConnectionError
-    await converse([])
-
-
-async def cleaning_up(_: None) -> None:
-    if not tries["outside"]:
-        tries["outside"] += 1
-        await step("clean-up", shout_text, "a")
-        raise ConnectionError
-    await converse([])
-
-
 async def telling_of_a_child(_: None) -> None:
     [text] = await shout.map("m", ["unlucky"])
     if not isinstance(text, str):
         await step("tell", shout_text, "a")
-        raise text
-    await converse([])
-
-
-async def gathering_in_a_retry(_: None) -> None:
-    """When these maps end the run, the worker can't tell whether it has made all its calls."""
-    if current_job().attempt == 1:
-        await step("first", shout_text, "a")
-        raise ConnectionError
-    await asyncio.gather(shout.map("a", ["late"]), shout.map("b", ["late"]))
+        raise Retry(str(text)) from text
     await converse([])
 
 
@@ -400,61 +434,44 @@ async def leaving_after_a_failed_step(_: None) -> None:
     await converse([])
 
 
-@pytest.mark.parametrize(
-    "flow",
-    [
-        by_attempt,
-        cleaning_up,
-        telling_of_a_child,
-        gathering_in_a_retry,
-        leaving_after_a_failed_step,
-    ],
-)
-async def test_another_path_after_a_failure_is_no_change_but_a_later_change_is_found(school, flow):
-    task_id = await school.start(flow)
+@pytest.mark.parametrize("flow", [telling_of_a_child, leaving_after_a_failed_step])
+async def test_another_path_after_a_requested_retry_is_no_change_but_a_later_one_is(school, flow):
+    task_id = await school.start(flow, max_retries=0)
     if flow is telling_of_a_child:
         await school.tasks.requeue(task_id)
-        assert await school.causes(flow) == {f"perhaps {skips('step ' + repr('tell'))}": [task_id]}
+        assert await school.causes(flow) == {}
         await school.work(flow)
     for message in ("ice", "air"):
         assert await school.causes(flow) == {}
         await school.say(flow, task_id, message)
-    assert not school.take_warnings()
+    assert tries["model"] == 2
     assert [*(await school.causes(sequence())).values()] == [[task_id]]
 
 
-async def test_a_step_that_a_retry_has_repeated_is_still_compared(school):
-    async def flow(_: None) -> None:
-        await step("kept", shout_text, "a")
-        await gathering_in_a_retry(None)
-
-    task_id = await school.start(flow)
-    await school.say(gathering_in_a_retry, task_id, "ice")
-    [warning] = school.take_warnings()
-    assert "it skips the step 'kept'." in warning
-
-
-async def test_a_step_that_a_retry_reaches_only_after_a_wait_is_compared_again(school):
+async def test_a_map_whose_child_has_failed_the_flow_may_get_a_new_name(school):
     def flow_with(name):
-        async def flow(_: None) -> None:
-            if current_job().attempt > 1:
-                await shout.map("m", ["late"])
-            await step(name, shout_text, "a")
-            if current_job().attempt == 1:
-                raise ConnectionError
-            await converse([])
+        async def flow(_: None) -> str:
+            await step("draft", shout_text, "a")
+            [text] = await shout.map(name, ["unlucky"])
+            await sleep("pause", 1)
+            await sleep("another", 0)
+            if not isinstance(text, str):
+                raise text
+            return text
 
         return flow
 
     task_id = await school.start(flow_with("old"))
-    await school.say(flow_with("new"), task_id, "ice")
-    [warning] = school.take_warnings()
-    assert "it skips the step 'old'." in warning
+    for _ in range(2):
+        await school.work_after_hold(flow_with("old"))
+    await school.tasks.requeue(task_id)
+    await school.work(flow_with("new"))
+    assert await school.result(task_id) == "UNLUCKY"
 
 
 @pytest.mark.parametrize(
     ("handles_error", "adds_step", "expected"),
-    [(False, True, False), (True, False, False), (True, True, True)],
+    [(False, False, False), (True, False, False), (True, True, True)],
 )
 async def test_a_step_that_handled_an_error_counts_for_a_patch_only_until_a_new_outcome(
     school, handles_error, adds_step, expected
@@ -468,28 +485,19 @@ async def test_a_step_that_handled_an_error_counts_for_a_patch_only_until_a_new_
             await step("ask", ask)
         except ConnectionError as error:
             await step("tell", shout_text, "a")
-            raise Fail from error
+            raise Retry from error
         raise Fail
 
     async def flow(_: None) -> bool:
         if adds_step:
             await step("new", shout_text, "a")
-        return await patched("p")
+        is_patched = await patched("p")
+        await step("ask", int)
+        return is_patched
 
-    await school.tasks.requeue(task_id := await school.start(failing))
+    await school.tasks.requeue(task_id := await school.start(failing, max_retries=0))
     await school.work(flow)
     assert await school.result(task_id) is expected
-
-
-async def test_a_patch_is_true_behind_the_steps_of_an_abandoned_path(school):
-    async def flow(_: None) -> bool:
-        if current_job().attempt == 1:
-            await step("first", shout_text, "a")
-            raise ConnectionError
-        await shout.map("a", ["late"])
-        return await patched("p")
-
-    assert await school.result(await school.start(flow)) is True
 
 
 async def test_a_wait_that_began_after_a_failure_is_compared(school):
@@ -505,8 +513,7 @@ async def test_a_wait_that_began_after_a_failure_is_compared(school):
     await school.work(sequence())
     assert await school.causes(sequence()) == {}
     await school.approve(chat, task_id)
-    [warning] = school.take_warnings()
-    assert "it skips the signal 'verdict'." in warning
+    assert differs("mailbox 'inbox'", "signal 'verdict'") in await school.hold_reason(task_id)
 
 
 @pytest.mark.parametrize(
@@ -618,7 +625,7 @@ async def test_a_flow_that_continues_while_it_is_read_is_read_again(school, monk
         return response
 
     monkeypatch.setattr(TasksApi, "get", get_and_continue)
-    assert await school.causes(longer_chat) == {skips("step 'answer-1'"): [task_id]}
+    assert await school.causes(longer_chat) == {LONGER_CHAT: [task_id]}
     moves += ["air"] * _check.MAX_READS
     [group] = (await school.app(chat).check()).unchecked
     assert group.cause == "its children change while they are read"
@@ -653,9 +660,9 @@ async def test_the_check_has_a_filter_a_limit_progress_and_hooks(school, monkeyp
     assert (await app.check(limit=2, on_progress=events.append)).count == 2
     assert events == ["begin", "flow", 1, "flow", 2, "end"]
     assert (await app.check(task_type="other")).count == 0
-    with pytest.raises(ConfigError, match="no flow shout; the flows are: flow, other"):
-        await app.check(task_type="shout")
-    with pytest.raises(ConfigError, match="no flow to check"):
+    with pytest.raises(ConfigError, match="no typed task mail; there are: flow, shout, other"):
+        await app.check(task_type="mail")
+    with pytest.raises(ConfigError, match="no task to check"):
         await App(school.address, discover_peers=False).check()
 
 

@@ -11,6 +11,7 @@ from gaia_grpc.errors import UndecodableError
 from tests.client.test_typed_retries import throw
 from tests.services.test_changed_flows import (
     DAY_S,
+    differs,
     inbox,
     school,
     sequence,
@@ -121,7 +122,8 @@ async def test_without_steps_a_change_behind_a_finished_map_is_certain(school):
         return flow
 
     task_id = await school.start(flow_with(verdict))
-    assert await school.causes(flow_with(stop)) == {skips("signal 'verdict'"): [task_id]}
+    cause = differs("signal 'stop'", "signal 'verdict'")
+    assert await school.causes(flow_with(stop)) == {cause: [task_id]}
 
 
 async def test_without_steps_a_change_beside_a_signal_that_has_just_come_is_certain(school):
@@ -358,8 +360,8 @@ async def test_an_error_beside_an_open_wait_is_a_change_unless_a_hook_raises_it(
 
 @pytest.mark.parametrize(
     ("reached", "repeated"),
-    [([], []), (["charge"], ["charge", "ship"]), (["ship"], ["charge", "ship"])],
-    ids=["none", "the first", "out of order"],
+    [([], []), (["charge"], []), (["ship"], []), (["charge", "ship"], ["charge", "ship"])],
+    ids=["none", "the first", "out of order", "all"],
 )
 async def test_a_rollback_repeats_all_caught_failures_or_none(school, reached, repeated):
     async def act(name):
@@ -382,7 +384,8 @@ async def test_a_rollback_repeats_all_caught_failures_or_none(school, reached, r
     task_id = await school.start(good)
     await school.approve(flow_with(reached, has_typo=True), task_id)
     school.take_warnings()
-    await school.tasks.requeue(task_id)
-    await school.work(good)
+    if not await school.hold_reason(task_id):
+        await school.tasks.requeue(task_id)
+    await school.work_after_hold(good)
     await school.result(task_id)
     assert calls[2:] == repeated

@@ -1,4 +1,4 @@
-"""`continue_as_new` fails a run that would repeat work, but never unchanged, deterministic code.
+"""`continue_as_new` holds a run that would repeat work, but never unchanged, deterministic code.
 
 The peer's clock stands still. So a flow that reads no message lets its round's second pass itself.
 """
@@ -11,19 +11,34 @@ import pytest
 from gaia.task.v1.task_pb2 import TASK_STATE_FAILED, TASK_STATE_SCHEDULED
 
 from gaia_grpc.app import App, patched, sleep, step
-from gaia_grpc.client import Fail, Release, Retry, current_job
-from gaia_grpc.client._typed.replay._rounds import HAD_PASSED
+from gaia_grpc.client import Release, Retry, current_job
 from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client._typed.waits._children import Wait
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.common.task_parts import ROUND_MS
-from gaia_grpc.errors import ResourceExhaustedError, TaskFailedError
+from gaia_grpc.errors import ResourceExhaustedError
+from tests.client.test_typed_changed_programs import without_marks
 from tests.services.test_typed_rounds import after_two, deploy_chat, inbox, new_app, send
 from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked, verdict
 from tests.support.served_peer import TIMEOUT_S
 
 # ruff: noqa: F811 - the fixture is imported
+
+
+async def hold_reason(rig, task):
+    async with asyncio.timeout(TIMEOUT_S):
+        while not (reason := (await rig.tasks.get(task.task_id)).task.hold_reason):  # noqa: ASYNC110
+            await asyncio.sleep(0.01)
+    return reason
+
+
+async def forget_marks(rig, task):
+    """Gives the woken flow the journal that 0.12.0 stores."""
+    session = (await rig.client.sessions.register("old", provider="test")).session.session_id
+    [claimed] = (await rig.tasks.claim(session, task_types=[task.task_type])).tasks
+    await rig.tasks.extend(claimed, checkpoint=without_marks(claimed.checkpoint))
+    await rig.tasks.release(claimed)
 
 
 async def never(_):
@@ -34,25 +49,24 @@ async def after_two_if_patched(turn):
     return turn >= 2 and await patched(f"continue-{turn}")
 
 
+@pytest.mark.parametrize("is_old", [False, True])
 @pytest.mark.parametrize("has_summary", [False, True])
-async def test_a_chat_that_has_got_beyond_a_new_call_fails_and_loses_nothing(rig, has_summary):
+async def test_a_chat_that_has_got_beyond_a_new_call_is_held_and_loses_nothing(
+    rig, has_summary, is_old
+):
     old = deploy_chat(rig, never)
     await send(rig, task := await rig.start(old, []), *"abcd")
     async with rig.worker():
         await blocked(rig, task.task_id)
+    await send(rig, task, "e")
+    if is_old:
+        await forget_marks(rig, task)
     deploy_chat(rig, after_two, has_summary=has_summary)
     async with rig.worker():
-        [unfit] = (await rig.app.check()).unfit
-        assert ("had already got beyond" in unfit.cause) != has_summary
-        await send(rig, task, "e")
-        failures = [await rig.wait(task)]
-        await rig.tasks.requeue(task)  # too early
-        failures.append(await rig.wait(task))
-    for failed in failures:
-        assert (failed.state, failed.last_error_type) == (TASK_STATE_FAILED, "StepChanged")
-        assert 'patched(f"continue-{turn}")' in failed.last_error
+        assert "where it had called the mailbox 'inbox'" in await hold_reason(rig, task)
+        assert len((await rig.app.check()).unfit) == 1
     chat = deploy_chat(rig, after_two_if_patched)
-    await rig.tasks.requeue(task)
+    await rig.node.let_pass(1_000)
     async with rig.worker():
         await blocked(rig, task.task_id)
         await send(rig, task, "f", "bye")
@@ -62,7 +76,7 @@ async def test_a_chat_that_has_got_beyond_a_new_call_fails_and_loses_nothing(rig
     assert rig.calls == dict.fromkeys("abcdef", 1)
 
 
-async def test_a_flow_without_steps_that_has_read_beyond_a_new_call_fails_too(rig):
+async def test_a_flow_without_steps_that_has_read_beyond_a_new_call_is_held_too(rig):
     def deploy(bound):
         new_app(rig)
 
@@ -77,11 +91,10 @@ async def test_a_flow_without_steps_that_has_read_beyond_a_new_call_fails_too(ri
     await send(rig, task := await rig.start(deploy(10), None), *"abc")
     async with rig.worker():
         await blocked(rig, task.task_id)
-    batches = deploy(2)
+    deploy(2)
     await send(rig, task, "d")
     async with rig.worker():
-        with pytest.raises(TaskFailedError, match="had already got beyond"):
-            await batches.handle(task.task_id).result(timeout=TIMEOUT_S)
+        assert "where it had called" in await hold_reason(rig, task)
 
 
 async def test_concurrent_steps_that_are_only_replayed_hide_no_repeated_message(rig):
@@ -97,11 +110,10 @@ async def test_concurrent_steps_that_are_only_replayed_hide_no_repeated_message(
     await send(rig, task := await rig.start(deploy_chat(rig, checks), []), *"abcd")
     async with rig.worker():
         await blocked(rig, task.task_id)
-    chat = deploy_chat(rig, partial(checks, bound=2))
+    deploy_chat(rig, partial(checks, bound=2))
     await send(rig, task, "bye")
     async with rig.worker():
-        with pytest.raises(TaskFailedError, match="had already got beyond"):
-            await chat.handle(task.task_id).result(timeout=TIMEOUT_S)
+        assert "where it had called" in await hold_reason(rig, task)
 
 
 @pytest.mark.parametrize(("work", "last"), [("step", 3), ("map", 3), ("both", 1), ("map", 1)])
@@ -145,8 +157,7 @@ async def test_a_loop_without_messages_does_not_repeat_its_work_either(rig, work
         [child] = [each async for each in rig.tasks.list(parent=task, state=TASK_STATE_SCHEDULED)]
         await rig.tasks.cancel(child)
     async with rig.worker():
-        with pytest.raises(TaskFailedError, match="had already got beyond"):
-            await sync.handle(task.task_id).result(timeout=TIMEOUT_S)
+        assert "where it had called" in await hold_reason(rig, task)
     assert rig.calls == before
 
 
@@ -174,7 +185,7 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
         [outcome] = await part.map("work", ["work"], max_retries=0)
         if outcome is not None:
             await react()
-            raise outcome
+            raise Retry(str(outcome)) from outcome
         if waits_again:
             await part.map("publish", ["publish"])
         return sync.continue_as_new(1)
@@ -186,34 +197,9 @@ async def test_unchanged_code_may_continue_after_a_requeue_has_changed_its_path(
         else:
             await (step("report", int) if reaction == "step" else part.map("report", ["report"]))
 
-    await send(rig, task := await rig.start(sync, 0), *"abc")
+    await send(rig, task := await rig.start(sync, 0, max_retries=0), *"abc")
     async with rig.worker():
         assert (await rig.wait(task)).state == TASK_STATE_FAILED
-        await rig.tasks.requeue(task)
-        assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
-
-
-async def test_a_parent_that_has_raised_its_childs_step_changed_continues_after_a_requeue(rig):
-    @rig.app.task("part")
-    async def part(_: None) -> None:
-        rig.calls["part"] += 1
-        if rig.calls["part"] == 1:
-            raise Fail(HAD_PASSED, error_type="StepChanged")
-
-    @rig.app.flow("sync")
-    async def sync(number: int) -> str:
-        if number:
-            return "done"
-        await rig.node.let_pass(ROUND_MS)
-        [outcome] = await part.map("work", [None])
-        if outcome is not None:
-            await step("alert", int)
-            raise outcome
-        return sync.continue_as_new(1)
-
-    async with rig.worker():
-        task = await rig.run(sync, 0)
-        assert HAD_PASSED in task.last_error
         await rig.tasks.requeue(task)
         assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
 
@@ -245,40 +231,9 @@ async def test_a_retry_in_an_earlier_round_does_not_turn_the_guard_off(rig):
     task = await rig.start(deploy(3), 0)
     async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
         await is_far.wait()
-    sync = deploy(1)
+    deploy(1)
     async with rig.worker():
-        with pytest.raises(TaskFailedError, match="had already got beyond"):
-            await sync.handle(task.task_id).result(timeout=TIMEOUT_S)
-
-
-async def test_a_flow_may_continue_after_a_step_that_has_replaced_its_last_one(rig):
-    async def publish() -> None:
-        is_publishing.set()
-        await asyncio.Event().wait()
-
-    def deploy(version):
-        new_app(rig)
-
-        @rig.app.flow("sync")
-        async def sync(number: int) -> str:
-            if number:
-                return "done"
-            await rig.node.let_pass(ROUND_MS)
-            await step(f"summary-{version}", rig.calls.update, [version])
-            if version == "old":
-                await step("publish", publish)
-            return sync.continue_as_new(1)
-
-        return sync
-
-    is_publishing = asyncio.Event()
-    task = await rig.start(deploy("old"), 0)
-    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
-        await is_publishing.wait()
-    sync = deploy("new")
-    async with rig.worker():
-        assert await sync.handle(task.task_id).result(timeout=TIMEOUT_S) == "done"
-    assert rig.calls == {"old": 1, "new": 1}
+        assert "where it had called" in await hold_reason(rig, task)
 
 
 @pytest.mark.parametrize("is_clock_in_step", [False, True])
@@ -303,12 +258,10 @@ async def test_a_round_that_ends_by_a_clock_must_read_it_in_a_step(rig, is_clock
         await blocked(rig, task.task_id)
         now_s = DAY_S
         await send(rig, task, "d", "bye")
-        result = chat.handle(task.task_id).result(timeout=TIMEOUT_S)
         if is_clock_in_step:
-            assert await result == [*"ABCD"]
+            assert await chat.handle(task.task_id).result(timeout=TIMEOUT_S) == [*"ABCD"]
         else:
-            with pytest.raises(TaskFailedError, match="had already got beyond"):
-                await result
+            assert "where it had called" in await hold_reason(rig, task)
     assert set(rig.calls.values()) == {1}
 
 
@@ -483,56 +436,6 @@ async def test_unchanged_code_may_read_fewer_messages_in_a_run_that_only_replays
     assert rig.calls["runs"] == 3
 
 
-async def test_a_new_race_may_skip_stored_messages_behind_a_step_of_only_the_slower_run(
-    rig, monkeypatch
-):
-    async def notify_if_slow():
-        if not is_exported.is_set():
-            await step("notice", int)
-
-    @rig.app.flow("batches")
-    async def batches(first: list[str] | None) -> list[str]:
-        if first is not None:
-            return [*first, "|", *[await inbox.next(timeout=DAY_S) for _ in range(3 - len(first))]]
-        export, batch = asyncio.create_task(step("export", is_exported.wait)), []
-        await asyncio.create_task(notify_if_slow())
-        while not export.done() and len(batch) < 3:
-            batch.append(await inbox.next(timeout=DAY_S))
-        has_read_all.set()
-        await export
-        return batches.continue_as_new(batch)
-
-    monkeypatch.setattr("gaia_grpc.client._typed.replay._order.MARGIN_S", 0.05)
-    has_read_all, is_exported = asyncio.Event(), asyncio.Event()
-    await send(rig, task := await rig.start(batches, None), *"abc")
-    async with rig.worker(grace=0), asyncio.timeout(TIMEOUT_S):
-        await has_read_all.wait()
-    is_exported.set()
-    async with rig.worker():
-        assert await batches.handle(task.task_id).result(timeout=TIMEOUT_S) == [*"a|bc"]
-
-
-async def test_a_retry_may_continue_after_a_new_step_without_the_map_of_the_first_attempt(rig):
-    report = App().remote("report", type(None), None)
-
-    @rig.app.flow("sync")
-    async def sync(number: int) -> str:
-        if number:
-            return "done"
-        if current_job().attempt == 1:
-            await report.map("report", [None])
-            raise Retry(after=0)
-        await step("draft", int)
-        await rig.node.let_pass(ROUND_MS)
-        return sync.continue_as_new(1)
-
-    async with rig.worker():
-        await blocked(rig, (handle := await sync.enqueue(0)).task_id)
-        [child] = [each async for each in rig.tasks.list(parent=handle.task_id)]
-        await rig.tasks.cancel(child)
-        assert await handle.result(timeout=TIMEOUT_S) == "done"
-
-
 @pytest.mark.parametrize(("work", "end"), [("map", "stop"), ("map", "call"), ("step", "stop")])
 async def test_work_that_only_a_slower_run_has_begun_in_a_branch_does_not_fail_the_flow(
     rig, monkeypatch, work, end
@@ -569,6 +472,8 @@ async def test_work_that_only_a_slower_run_has_begun_in_a_branch_does_not_fail_t
         if rig.calls["runs"] == 1:
             branches.append(asyncio.create_task(work_in_branch()))
         await step("draft", draft)
+        for each in branches:
+            each.cancel()
         return sync.continue_as_new(1)
 
     branches = []

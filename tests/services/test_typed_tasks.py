@@ -9,7 +9,7 @@ from dataclasses import dataclass
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.app import App, Mailbox, Signal, step
+from gaia_grpc.app import App, Mailbox, Signal, retrying, step
 from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, held_claim, new_task
 from gaia_grpc.errors import (
     ConfigError,
@@ -303,8 +303,8 @@ async def test_a_spent_budget_stops_the_first_step_of_later_tasks(rig, estimate)
     assert rig.calls.total() == 2
 
 
-@pytest.mark.parametrize(("names_child", "result"), [(True, b'"fallback"'), (False, b'"best"')])
-async def test_one_requeue_revives_a_flow_whose_child_got_a_fallback(rig, names_child, result):
+@pytest.mark.parametrize("names_child", [True, False])
+async def test_one_requeue_revives_a_flow_whose_child_got_a_fallback(rig, names_child):
     is_broken = True
 
     async def echo(text: str) -> str:
@@ -328,7 +328,7 @@ async def test_one_requeue_revives_a_flow_whose_child_got_a_fallback(rig, names_
         task = await rig.run(flow, None)
         is_broken = False
         await rig.tasks.requeue(task)
-        assert (await rig.wait(task)).result == result
+        assert (await rig.wait(task)).result == b'"fallback"'
 
 
 async def test_a_step_that_finds_no_room_waits_and_is_not_paid_again(rig, monkeypatch):
@@ -504,3 +504,26 @@ async def test_the_deletion_of_its_student_stops_a_handler_and_ends_the_wait_for
             await eventually(lambda: rig.calls["stopped"])
             with pytest.raises(NotFoundError):
                 await waiting
+
+
+async def test_a_retrying_step_discards_the_output_of_a_failed_try_and_books_its_cost(
+    rig, monkeypatch
+):
+    async def ask(text: str) -> Essay:
+        essay = await rig.ask(text)
+        if rig.calls[text] < 3:
+            raise ConnectionError
+        return essay
+
+    @rig.app.task("mark")
+    async def mark(_: None) -> None:
+        await step("greet", rig.ask, "hello")
+        await step("ask", retrying(ask), "ice")
+
+    monkeypatch.setattr("gaia_grpc.client._typed.replay._retrying.FIRST_DELAY_S", 0)
+    monkeypatch.setattr("gaia_grpc.client._worker._reports.RELEASE_PAUSE_S", 0)
+    async with rig.worker():
+        task = await rig.run(mark, None)
+        text = "".join([each.text async for each in mark.handle(task.task_id).output()])
+    assert (text, task.retry_count, task.usage.cost_micros) == ("[hello][ice]", 0, 1_000_000)
+    assert rig.calls == {"hello": 1, "ice": 3}

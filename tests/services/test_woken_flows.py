@@ -184,7 +184,7 @@ async def test_a_loop_races_each_message_against_one_stop_signal(
 
 
 @pytest.mark.parametrize("has_own_names", [False, True])
-async def test_a_repeated_sleep_keeps_its_first_end_with_a_warning(rig, has_own_names, caplog):
+async def test_a_repeated_sleep_needs_its_own_name_and_then_gets_a_new_end(rig, has_own_names):
     @rig.app.flow("chat")
     async def chat(_: None) -> None:
         for turn in range(2):
@@ -199,12 +199,12 @@ async def test_a_repeated_sleep_keeps_its_first_end_with_a_warning(rig, has_own_
     async with rig.worker():
         handle = await chat.enqueue(None)
         first_end = await end_of_sleep()
-        assert caplog.messages == []
         rig.node.advance(2_000)
         await handle.send(inbox, "ice")
-        assert (await end_of_sleep() > first_end) == has_own_names
-    warning = f"flow {handle.task_id} begins its cancelled sleep 'quiet' again"
-    assert [each.partition(",")[0] for each in caplog.messages] == [warning] * (not has_own_names)
+        if has_own_names:
+            assert await end_of_sleep() > first_end
+        else:
+            assert "cancelled sleep 'quiet' again" in (await rig.wait(handle.task_id)).last_error
 
 
 @pytest.mark.parametrize("is_undone", [False, True])

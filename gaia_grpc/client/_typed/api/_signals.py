@@ -107,9 +107,7 @@ class Mailbox(Channel[T]):
         if (run := current_run.get()) is None or run.mailboxes is None:
             raise misuse(WAIT_IS_MISPLACED)
         decode = partial(self._decode, advice="")
-        found = await run.mailboxes.next(
-            self.name, lambda wait: _wait(wait, timeout, decode), in_branch=run.is_in_branch()
-        )
+        found = await run.mailboxes.next(self.name, lambda wait: _wait(wait, timeout, decode))
         return self._value_of(found, SKIP, f"the mailbox {self.name} got no message in time")
 
 

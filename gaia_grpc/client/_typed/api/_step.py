@@ -1,4 +1,4 @@
-"""`step` and `patched`, as programs call them."""
+"""`step`, `retrying` and `patched`, as programs call them."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, ParamSpec, TypeVar, overload
 
 from gaia_grpc.client._handlers._threads import in_thread
-from gaia_grpc.client._typed.replay._run import current_run, misuse
-from gaia_grpc.client._typed.values._step_values import StepCodec
+from gaia_grpc.client._typed.replay._retrying import ErrorClasses, Retrying
+from gaia_grpc.client._typed.replay._run import StepCall, current_run, misuse
 from gaia_grpc.client.jobs import Fail, current
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 
@@ -36,6 +36,10 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
     if not callable(function):
         raise misuse(f"write step(name, function, *arguments); {ONE_CHILD}")
 
+    tries = function if isinstance(function, Retrying) else None
+    if tries is not None:
+        function = tries.function
+
     async def call() -> Any:
         if inspect.iscoroutinefunction(function):
             return await function(*args, **kwargs)
@@ -43,10 +47,43 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
         return await value if inspect.isawaitable(value) else value
 
     if (run := current_run.get()) is not None:
-        return run.step(name, StepCodec(function, (*args, *kwargs.values())), call, sys.exception())
+        values = (*args, *map(kwargs.get, sorted(kwargs))) if kwargs else args
+        return run.step(name, StepCall(function, values, call, tries, sys.exception()))
     if current.get(None) is not None:
         raise Fail("steps are stored only in an async function of @app.task or @app.flow")
-    return call()
+    return call() if tries is None else tries.repeat(call)
+
+
+@overload
+def retrying(
+    function: Callable[P, Awaitable[T]], /, *, attempts: int = 3, on: ErrorClasses = Exception
+) -> Callable[P, Awaitable[T]]: ...
+@overload
+def retrying(
+    function: Callable[P, T], /, *, attempts: int = 3, on: ErrorClasses = Exception
+) -> Callable[P, Awaitable[T]]: ...
+def retrying(
+    function: Callable[..., Any], /, *, attempts: int = 3, on: ErrorClasses = Exception
+) -> Any:
+    """Lets a step try again before its error is raised: `step("ask", retrying(ask), question)`.
+
+    It waits about 0.5, 1, 2 ... 60 s, or as long as the error's `Retry-After` header or
+    `Retry(after=)` says. If that is over a minute, it raises the error, as it does `Fail`, `Pause`
+    and `Release`. A failed try's output is discarded, and its cost is booked.
+
+    Args:
+        function: the step's function.
+        attempts: the number of tries, including the first.
+        on: the class of the errors after which it tries again, or a tuple of classes.
+    """
+    if not callable(function) or isinstance(function, Retrying):
+        raise misuse("write step(name, retrying(function), *arguments)")
+    if type(attempts) is not int or attempts < 1:
+        raise misuse(f"retrying: attempts must be a whole number from 1 on, not {attempts!r}")
+    classes = on if isinstance(on, tuple) else (on,)
+    if not all(isinstance(each, type) and issubclass(each, Exception) for each in classes):
+        raise misuse("retrying: on must be a class of exceptions, or a tuple of them")
+    return Retrying(function, attempts, on)
 
 
 async def patched(name: str) -> bool:

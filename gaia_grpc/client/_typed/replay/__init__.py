@@ -4,12 +4,17 @@ docs/background/replay.md follows one flow through its runs, and lists the invar
 
 _function.py     a task's function as the handler of a worker
 _run.py          one run of that function, with its steps and maps
+_step_call.py    the call of a step, and its output and cost
 _journal.py      stores their outcomes in the checkpoint
 _order.py        gives each run these outcomes in the same order
+_path.py         holds a run that leaves the stored path
 _fit.py          finds the stored outcomes and children that a run skips
 _races.py        finds races of maps that a flow can't decide
 _open_waits.py   ends a sleep or signal beside a running step
 _raised.py       traces the error that ends a run to its steps and children
+_followers.py    finds the failures that a step or map has followed
+_retry.py        decides what the next attempt repeats
+_retrying.py     lets a step try again by itself
 _rounds.py       ends a round with `continue_as_new`
 _ending.py       ends a run early, in a way that the function can't catch
 _check_stops.py  stops a check at the places beyond which no worker has run the flow

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterable
-from typing import NoReturn
+from typing import Any, NoReturn
 
 from gaia_grpc.client._typed.replay._order import Call, SharedPause, running_task
-from gaia_grpc.client.jobs import Release, _Suspend
+from gaia_grpc.client.jobs import Release, _RunAgain, _Suspend
 
 
 class Ending:
@@ -66,7 +66,7 @@ class Ending:
 
         A failure replaces a release. A wait does not, since a release leaves work undone.
         """
-        is_released = type(self.reason) is Release
+        is_released = type(self.reason) in (Release, _RunAgain)
         if self.reason is None or (is_released and not isinstance(reason, _Suspend)):
             self.reason = reason
 
@@ -88,3 +88,10 @@ class Ending:
         self.is_over = True
         for call in self._active:
             call.task.cancel()
+
+
+def cancel_again(task: asyncio.Task[Any], earlier_requests: int, message: object) -> None:
+    """Does nothing if the task has left the block of the timeout meanwhile."""
+    if task.cancelling() > earlier_requests:
+        task.uncancel()
+        task.cancel(message)

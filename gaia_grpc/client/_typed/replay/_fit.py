@@ -1,26 +1,23 @@
 """Compares a run of a flow with what earlier runs have stored: their outcomes and children.
 
-A run that skips some of them probably has changed code. The same comparison tells `patched`,
-`continue_as_new` and the check whether an earlier run got further.
+It tells `Path`, `patched` and the check whether an earlier run got further. It also reports the
+skipped calls for which a run can't be held: those of branches, and those in older journals.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
 from contextlib import suppress
 
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._typed.replay._journal import Entry, Journal, Kind
-from gaia_grpc.client._typed.replay._order import Call, Order
-from gaia_grpc.client._typed.replay._rounds import HAD_PASSED_START
+from gaia_grpc.client._typed.replay._order import Call, Order, let_branches_run
 from gaia_grpc.client._typed.waits._children import (
     WAIT_SUFFIXES,
     Children,
     end_ms_of,
     group_of,
-    is_message,
 )
 from gaia_grpc.common.task_parts import CONTINUED_TEXT, WAIT_TYPE, parse_wait
 from gaia_grpc.errors import GaiaError
@@ -74,54 +71,46 @@ class Fit:
         groups, children = {*self.groups.values()}, reversed(await self._started_children())
         return next((at for at in children if group_of(at.idempotency_key) not in groups), None)
 
-    async def was_further(self, read_counts: Mapping[str, int]) -> bool:
-        """Returns whether an earlier run went on from where this one ends its round.
+    async def wait_ahead(self, *, is_map: bool = False, in_any_journal: bool = False) -> str | None:
+        """Describes a map or wait for which the flow has left a worker, and that this run lacks.
 
-        The answer fails the flow, so it must be False wherever unchanged code takes another path.
-        So `read_counts` has only the mailboxes of which unchanged code reads as many in each run.
+        Only the children show it: the journal has no open wait, and none in a flow without steps.
+        Unless the flow has waited since, a slow branch may have begun it beside a step.
+        But if the new call `is_map`, another map counts even so, since it would be repeated.
         """
-        if (children := self._children) is None:
-            return False
-        earlier = (await children.of_earlier_runs())[self._journal.children_before_retry :]
-        if not await self._shows_more(children, earlier, read_counts):  # spares a call
-            return False
-        flow = await children.read_flow()
-        if flow.last_error.startswith(HAD_PASSED_START):  # a requeue alone must repeat nothing
-            return True
-        if _follows_failure(flow):  # it may take another path
-            return False
-        recent = await self._started_since_failure(earlier, flow)
-        return await self._shows_more(children, recent, read_counts)
+        order, journal = self._order, self._journal
+        if self._children is None or journal.is_foreign:
+            return None
+        if (order.has_new_outcome and journal.has_steps) or (order.is_unmarked > in_any_journal):
+            return None
+        if not await self._children_ahead():
+            return None
+        if self._children.has_short_keys:  # 0.7.0 stored no failures, so such a step runs again
+            return None
+        requeued_ms, waited_ms = await self._children.last_requeue_and_wait_ms()
+        await let_branches_run()
+        for child in await self._children_ahead():
+            end_ms = math.inf if is_map and child.task_type != WAIT_TYPE else waited_ms
+            if requeued_ms < child.create_time.ToMilliseconds() <= end_ms:
+                return _describe_child(child.idempotency_key)
+        return None
 
-    async def _shows_more(
-        self, children: Children, earlier: list[task_pb2.Task], read_counts: Mapping[str, int]
-    ) -> bool:
-        """Returns whether the journal or these children have calls that this run has not made."""
-        if not self._order.has_new_outcome and self._order.has_expected_calls_ahead:
-            return True
-        if any(_reads_beyond(each, read_counts) for each in earlier):
-            return True
-        return await self._has_waited_for_later_map(children, earlier)
+    async def _children_ahead(self) -> list[task_pb2.Task]:
+        """An older child has followed other outcomes: before a retry, or a requeue of a child."""
+        ahead = _newer_than({*self.groups.values()}, await self._started_children())
+        ahead = await self._started_since_retry(ahead) if ahead else []
+        seen_ms = self._order.latest_end_ms
+        return [each for each in ahead if each.create_time.ToMilliseconds() >= seen_ms]
 
-    async def _has_waited_for_later_map(
-        self, children: Children, earlier: list[task_pb2.Task]
-    ) -> bool:
-        """Returns whether an earlier run has waited for a map that this run has not reached.
-
-        Only the children show that: the journal lacks a map that has not returned, and all maps of
-        a flow without steps.
-        """
-        if self._order.has_new_outcome and self._journal.has_steps:
-            return False
-        ahead = _newer_than({*self.groups.values()}, earlier)
-        starts = [at.create_time.ToMilliseconds() for at in ahead if at.task_type != WAIT_TYPE]
-        # An older one has followed other outcomes, before a child was requeued.
-        if not (starts := [each for each in starts if each > self._order.latest_end_ms]):
-            return False
-        # Otherwise a branch may have begun it just before a run ended here, and was then lost.
-        history = (await children.read_flow()).history
-        releases = (each for each in history if each.kind == task_pb2.TASK_EVENT_KIND_RELEASED)
-        return any(each.time.ToMilliseconds() >= starts[0] for each in releases)
+    async def entry_ahead(self) -> Entry | None:
+        """Returns a stored call, even of a branch, that this run lacks without a reason."""
+        entries = self._order.expected_ahead()
+        if self._order.has_new_outcome:  # such as a new summary, which explains no unread message
+            entries = (each for each in entries if each.beside is None and _is_mailbox(each.name))
+        if (entry := next(entries, None)) is None or self._children is None:
+            return None
+        flow = await self._children.read_flow()
+        return None if _follows_failure(flow) and flow.last_error_type != "StepChanged" else entry
 
     async def report_skipped(self, *, is_complete: bool, is_suspended: bool = False) -> None:
         """Reports the stored outcomes and the children that this run has skipped.
@@ -143,24 +132,21 @@ class Fit:
             flow = await children.read_flow()
             if follows_failure := _follows_failure(flow):  # it may take another path
                 self._journal.stop_comparing(uncalled)
-            else:  # such a path may have left children
-                unused = await self._started_since_failure(unused, flow)
-            skipped = [*map(_describe_entry, entries)]
+            failed_ms = _last_failure_ms(flow)  # such a path may have left children
+            unused = await self._started_since_retry(unused)
+            unused = [each for each in unused if each.create_time.ToMilliseconds() > failed_ms]
+            skipped = [*map(describe_entry, entries)]
             skipped += [_describe_child(each.idempotency_key) for each in unused]
             if skipped:
                 is_certain = not follows_failure and is_complete == compares_all
                 is_certain &= not self._may_have_stopped_early
                 children.report_skipped(list(dict.fromkeys(skipped)), is_certain=is_certain)
 
-    async def _started_since_failure(
-        self, children: list[task_pb2.Task], flow: task_pb2.Task
-    ) -> list[task_pb2.Task]:
+    async def _started_since_retry(self, children: list[task_pb2.Task]) -> list[task_pb2.Task]:
         """Only the journal knows of a step that has failed before a `Pause` or `Release`."""
         earlier = await self._children.of_earlier_runs() if self._children else []
-        retried_ids = {each.task_id for each in earlier[: self._journal.children_before_retry]}
-        failed_ms = _last_failure_ms(flow)
-        newer = (each for each in children if each.create_time.ToMilliseconds() > failed_ms)
-        return [each for each in newer if each.task_id not in retried_ids]
+        retried = {each.idempotency_key for each in earlier[: self._journal.children_before_retry]}
+        return [each for each in children if each.idempotency_key not in retried]
 
     async def _started_children(self) -> list[task_pb2.Task]:
         """Returns the children that the function has started in earlier runs, the oldest first."""
@@ -199,13 +185,8 @@ def _newer_than(groups: set[str], children: list[task_pb2.Task]) -> list[task_pb
     return children[end:]
 
 
-def _reads_beyond(child: task_pb2.Task, read_counts: Mapping[str, int]) -> bool:
-    """Returns whether the child waits for a message, in a run that had read more than these."""
-    key = child.idempotency_key
-    if child.task_type != WAIT_TYPE or is_message(child) or parse_wait(key)[0] != "mailbox":
-        return False
-    name, read_count, *_ = key.split("/")
-    return name in read_counts and int(read_count) > read_counts[name]
+def _is_mailbox(name: str) -> bool:
+    return name.endswith(WAIT_SUFFIXES) and parse_wait(name)[0] == "mailbox"
 
 
 def is_awaited(child: task_pb2.Task) -> bool:
@@ -219,10 +200,14 @@ def is_awaited(child: task_pb2.Task) -> bool:
     return child.available_time.ToMilliseconds() - child.create_time.ToMilliseconds() > 1
 
 
-def _describe_entry(entry: Entry) -> str:
-    if entry.name.endswith(WAIT_SUFFIXES):
-        return _describe_child(entry.name)
-    return f"the {'map' if entry.kind == Kind.MAP else 'step'} {entry.name!r}"
+def describe_entry(entry: Entry) -> str:
+    return describe_call(entry.kind, entry.name)
+
+
+def describe_call(kind: str, name: str) -> str:
+    if name.endswith(WAIT_SUFFIXES):
+        return _describe_child(name)
+    return f"the {'map' if kind == Kind.MAP else 'step'} {name!r:.200}"
 
 
 def _describe_child(key: str) -> str:

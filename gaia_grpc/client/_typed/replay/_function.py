@@ -45,10 +45,8 @@ class TaskFunction:
         children: Children | None = None
         if isinstance(claim, DryClaim):
             children = claim.children
-            has_begun = any(map(is_awaited, await children.read()))
-            if not has_begun and not read_entries(claim.task.checkpoint):
-                self.argument.decode(job.payload)
-                raise _Suspend  # nothing is stored, and no worker may have run any of its code
+            if not any(map(is_awaited, await children.read())):
+                self._stop_unless_begun(job, claim)
         elif self.is_flow:
             children = LocalChildren(claim) if isinstance(claim, LocalClaim) else Children(claim)
         call = call or self._function(self.argument.decode(job.payload))
@@ -59,6 +57,12 @@ class TaskFunction:
             if (signal := self._signal_in(error)) is None:
                 raise
         raise signal
+
+    def _stop_unless_begun(self, job: AnyJob, claim: DryClaim) -> None:
+        """If nothing is stored, no worker may have run any of the task's code."""
+        if not read_entries(claim.task.checkpoint):
+            self.argument.decode(job.payload)
+            raise _Suspend
 
     def _signal_in(self, error: Exception) -> Exception | None:
         """Returns what says how the attempt ends. Of several in a group, the most final counts."""
@@ -72,6 +76,9 @@ class TaskFunction:
 
     def _run_plain(self, job: AnyJob) -> bytes | Awaitable[bytes | _NextRound]:
         current_run.set(None)
+        claim = held_claim_of(job)
+        if isinstance(claim, DryClaim) and not (self.is_flow and claim.task.child_count):
+            self._stop_unless_begun(job, claim)
         value = self._function(self.argument.decode(job.payload))
         return self._run(job, value) if inspect.isawaitable(value) else self._encode(value)
 

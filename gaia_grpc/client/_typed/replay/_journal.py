@@ -5,6 +5,8 @@ Each is a line of JSON in the task's checkpoint. This is a stored format:
     step, value    the name and value of a finished step
     output, cost   what it wrote and reported, if anything
     event, name    the kind and the name of any other outcome; see `Kind`
+    call, changed  checksums of its arguments; see values/_arguments.py
+    own            1 if the task's function itself made the call, and no branch; from 0.13.0 on
     error          the error of a failed step
     caused_by      of a failed step, the names of the steps inside it whose errors led to its own
     in, at, beside the place in the order; see `Entry`
@@ -14,6 +16,7 @@ Each is a line of JSON in the task's checkpoint. This is a stored format:
     children       of a retry, the number of children that the flow had then
     discarded      of a retry, the number of children before the last `Retry(from_start=True)`
     patched        of a patch, its value
+    tries          of a step that retries by itself, how often it has failed
     refusal        of a retry, why it was impossible; each later run fails with this text
 
 Workers of 0.7.0 know only the first four keys, and need `step` and `value` in each line. So an
@@ -32,6 +35,7 @@ from enum import StrEnum
 from itertools import dropwhile
 from typing import Any
 
+from gaia_grpc.client._typed.waits._children import WAIT_SUFFIXES
 from gaia_grpc.client._typed.waits._limits import WARNING_PERCENT, warn_of_limit
 from gaia_grpc.client.attempts import discard_outcome
 from gaia_grpc.client.held_claim import HeldClaim
@@ -47,6 +51,8 @@ class Kind(StrEnum):
     """A map, a sleep or a wait for a signal returned. Its results are in the children."""
     PATCH = "patch"
     """The value of `patched`. It has no place in the order, so the call can be added or removed."""
+    TRIES = "tries"
+    """A step that retries by itself has ended its run, to discard the output of a failed try."""
     RETRY = "retry"
     """Stands in for removed failures, if the flow has children or no other entry is left.
 
@@ -57,10 +63,9 @@ class Kind(StrEnum):
 _ENCODER = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
 _WARNING_BYTES = MAX_STEPS_BYTES * WARNING_PERCENT / 100
 FAILURES = (Kind.ERROR, Kind.CANCELLED)
-MAX_LOSER_DELAY_S = 0.5
-"""A later cancellation has another cause, such as a timeout, so a retry repeats its call."""
 PATCH_PREFIX = "patched:"
 """Older workers take a patch for a call, whose name must differ from those of steps."""
+TRIES_PREFIX = "tries:"
 SMALLER_STEPS = (
     "before it fails, store large values elsewhere, or continue in a new task; a flow can "
     "`return flow.continue_as_new(state)`"
@@ -85,10 +90,16 @@ class Entry:
     """False if skipping this call is no sign of changed code. It has no effect on the order."""
     is_seen: bool = True
     """False if no run's function has got this outcome. `patched` and the check need it."""
+    is_own: bool = False
+    """Whether the task's function itself made the call. Older journals don't say."""
     branch: int = 0
     """Identifies the asyncio task that saw it in this run; 0 if none has. It is not stored."""
-    is_rival: bool = True
-    """False if this run saw the call fail, and no wait return during it. It is not stored."""
+
+    @property
+    def has_effect(self) -> bool:
+        """Whether it is a finished step or map. A sleep, signal or message changes nothing."""
+        is_map = self.kind == Kind.MAP and not self.name.endswith(WAIT_SUFFIXES)
+        return is_map or self.kind == Kind.VALUE
 
     @classmethod
     def from_line(cls, line: dict[str, Any]) -> Entry:
@@ -97,9 +108,10 @@ class Entry:
         if kind != Kind.VALUE:
             name = content.pop("name", name)
         parent, at_s, beside = (content.pop(key, None) for key in ("in", "at", "beside"))
-        is_expected = content.pop("expected", True)
+        is_expected, is_own = content.pop("expected", True), content.pop("own", 0) == 1
         is_compared, is_seen = content.pop("compared", True), content.pop("seen", True)
-        return cls(kind, name, content, parent, at_s, beside, is_expected, is_compared, is_seen)
+        flags = is_expected, is_compared, is_seen, is_own
+        return cls(kind, name, content, parent, at_s, beside, *flags)
 
     def encode(self) -> bytes:
         line: dict[str, Any] = {"step": self.name}
@@ -108,6 +120,8 @@ class Entry:
                 step=f"{self.name}#{self.kind}", value=None, event=self.kind, name=self.name
             )
         line.update(self.content, at=self.at_s)
+        if self.is_own:
+            line["own"] = 1
         if self.parent is not None:
             line["in"] = self.parent
         if self.beside is not None:
@@ -142,30 +156,16 @@ def failures_to_repeat(entries: list[Entry], causes: Collection[Entry | None]) -
     return set(forgotten)
 
 
-def _losers(entries: list[Entry]) -> set[Entry]:
-    """Returns the calls that have lost a race against a wait, if a step has finished since.
-
-    This is a guess, which the manual does not promise. Programs of 0.11.0 may rely on it.
-
-    For example, a time limit ends, the function cancels a booking, and a step undoes it. The losers
-    directly follow the wait, and were in flight beside it. For calls that this run has not
-    reached, only the stored number of those is known.
-    """
-    settled, unsettled = set[Entry](), list[Entry]()
-    rival_count, until_s = 0, 0.0
-    for entry in (each for each in entries if each.parent is None):
-        if entry.kind != Kind.CANCELLED:
-            rival_count = (entry.beside or 0) if entry.kind == Kind.MAP else 0
-            until_s = (entry.at_s or 0) + MAX_LOSER_DELAY_S
-        elif (entry.at_s or 0) > until_s:
-            rival_count = 0
-        elif rival_count and entry.is_rival and _is_cancelled_branch(entry):
-            unsettled.append(entry)
-            rival_count -= 1
-        if entry.kind == Kind.VALUE:
-            settled.update(unsettled)
-            unsettled.clear()
-    return settled
+def _followed(entries: list[Entry]) -> set[Entry]:
+    """Returns the failures of one function after which it, or their branch, has had an effect."""
+    found, branches, is_followed = set[Entry](), set[int](), False
+    for entry in reversed(entries):
+        if entry.has_effect and entry.is_expected:
+            branches.add(entry.branch or -1)
+            is_followed |= entry.is_own or entry.beside is None
+        elif entry.kind in FAILURES and (is_followed or entry.branch in branches):
+            found.add(entry)
+    return found
 
 
 def _begun_again(entries: list[Entry]) -> set[Entry]:
@@ -204,9 +204,16 @@ def _stored_causes(outer: Entry, scope: list[Entry]) -> list[Entry]:
 
 
 def _not_caught(entries: list[Entry], causes: Collection[Entry | None]) -> Iterator[Entry]:
-    """Yields the failures of one function from its first cause on, or all if it has no cause."""
+    """Yields the failures of one function from its first cause on.
+
+    If it has no cause, yields those that nothing has followed.
+    """
     indexes = [index for index, each in enumerate(entries) if each in causes]
-    start = indexes[0] if indexes else 0
+    if not indexes:
+        followed = _followed(entries)
+        yield from (each for each in entries if each.kind in FAILURES and each not in followed)
+        return
+    start = indexes[0]
     # A timeout cancels concurrent steps together, but its error names only one of them.
     while start and all(_is_cancelled_branch(each) for each in entries[start - 1 : start + 1]):
         start -= 1
@@ -219,7 +226,7 @@ def _not_caught(entries: list[Entry], causes: Collection[Entry | None]) -> Itera
             )
             if entry.kind == Kind.CANCELLED or not is_caught:
                 yield entry
-        elif indexes:
+        else:
             finished.add(entry.name)  # a value that came after the attempt's end has no branch
             if entry.branch not in failed_branches:
                 continued.add(entry.branch)  # a concurrent branch has caught its earlier errors
@@ -237,6 +244,11 @@ class Journal:
         self.values: dict[str, Entry] = {}
         """The finished steps by name."""
         self.patches: dict[str, bool] = {}
+        self._tentative: list[Entry] = []
+        """Patches on which only a step in flight depends; see `add_patch`."""
+        self._recent_patches: list[Entry] = []
+        """Such patches that are saved, if no wait has begun since."""
+        self._tries: dict[str, Entry] = {}
         self._entries: list[Entry] = []
         self._by_parent: defaultdict[str | None, list[Entry]] = defaultdict(list)
         self.has_steps = False
@@ -272,7 +284,10 @@ class Journal:
             self.refusal = entry.content.get("refusal")
         elif entry.kind == Kind.PATCH:
             self.patches[entry.name.removeprefix(PATCH_PREFIX)] = entry.content["patched"]
+        elif entry.kind == Kind.TRIES:
+            self._tries[entry.name.removeprefix(TRIES_PREFIX)] = entry
         else:
+            self._tries.pop(entry.name, None)
             self._by_parent[entry.parent].append(entry)
             self._by_parent.pop(entry.name, None)  # nothing replays the steps inside it
 
@@ -286,14 +301,48 @@ class Journal:
         If a checkpoint grows, the cluster assumes that the flow has used its children's outcomes,
         and a requeue of the flow no longer requeues those that failed.
         """
+        if self._tentative:
+            self._confirm_patches()
         self._add(entry)
         if entry.kind != Kind.MAP:
             self._version += 1
 
-    def add_patch(self, name: str, value: bool) -> None:
-        """It is saved before the next step or wait, which may depend on it."""
+    def add_patch(self, name: str, value: bool, *, is_alone: bool) -> None:
+        """It is saved before the next step or wait, which may depend on it.
+
+        But if no other call is open, True is saved only with the next outcome. Until then older
+        code may pass this place, and the new code must then get False.
+        """
         self._claim.has_steps = True
-        self.append(Entry(Kind.PATCH, PATCH_PREFIX + name, {"patched": value}))
+        entry = Entry(Kind.PATCH, PATCH_PREFIX + name, {"patched": value})
+        if value and is_alone:
+            self.patches[name] = True
+            self._tentative.append(entry)
+        else:
+            self.append(entry)
+
+    def _confirm_patches(self) -> None:
+        patches, self._tentative = self._tentative, []
+        for each in patches:
+            self.append(each)
+        self._recent_patches += patches
+
+    def tries_of(self, name: str) -> int:
+        """Returns how often a step in flight has failed in earlier runs."""
+        return int(self._tries[name].content["tries"]) if name in self._tries else 0
+
+    def add_tries(self, name: str, count: int) -> None:
+        self.append(Entry(Kind.TRIES, TRIES_PREFIX + name, {"tries": count}))
+
+    def stop_expecting(self, entries: Collection[Entry]) -> None:
+        """The next run may take another path instead of these calls."""
+        for entry in entries:
+            entry.is_expected = False
+        if not {*entries}.isdisjoint(self._entries[: self._sent_entries]):  # see `append`
+            self.note_edit()
+
+    def entries_from(self, first: Entry) -> list[Entry]:
+        return list(dropwhile(lambda each: each is not first, self._entries))
 
     def stop_comparing(self, entries: list[Entry]) -> None:
         for entry in entries:
@@ -302,6 +351,8 @@ class Journal:
 
     def include_maps(self) -> None:
         """Makes the next `save` send the new entries even if all are those of maps."""
+        self._confirm_patches()
+        self._recent_patches.clear()
         if self._sent_entries < len(self._entries):
             self._version += 1
 
@@ -319,20 +370,31 @@ class Journal:
         if not is_unsent_map:  # see `append`
             self.note_edit()
 
-    def forget_failures(self, causes: Collection[Entry | None], child_count: int) -> None:
-        """Lets the next attempt repeat the steps or children (None) that have ended this one."""
-        outcomes = [each for each in self._entries if each.kind != Kind.PATCH]
-        forgotten = failures_to_repeat(outcomes, causes) - _begun_again(outcomes)
-        if not causes:
-            forgotten -= _losers(outcomes)
-            # All or none, since a later failure may have followed from an earlier one.
-            if not any(map(self._may_be_reached, forgotten)):
-                return
+    def failures_behind(self, causes: Collection[Entry | None]) -> set[Entry]:
+        """Returns what a retry must repeat if these steps or children (None) have ended a run."""
+        outcomes = [each for each in self._entries if each.kind not in (Kind.PATCH, Kind.TRIES)]
+        failures = failures_to_repeat(outcomes, causes) - _begun_again(outcomes)
+        # All or none, since a later failure may have followed from an earlier one.
+        return failures if causes or any(map(self._may_be_reached, failures)) else set()
+
+    def forget_failures(self, forgotten: set[Entry], child_count: int) -> None:
+        """Lets the next attempt repeat these calls."""
         if not forgotten:
             return
         for entry in dropwhile(lambda each: each not in forgotten, self._entries):
             entry.is_expected = False
-        self._keep([each for each in self._entries if each not in forgotten], child_count)
+        kept = [each for each in self._entries if each not in forgotten]
+        while kept and kept[-1] in self._recent_patches:
+            kept.pop()
+        self._keep(kept, child_count)
+
+    def forget_failures_inside(self, step: str) -> None:
+        """The step tries again, so no later run may give it the failures that ended this try."""
+        for entry in list(_not_caught([each for each in self._entries if each.parent == step], ())):
+            self.withdraw(entry)
+            if entry.name != step:
+                self.forget_failures_inside(entry.name)
+        self._by_parent[step] = [each for each in self._entries if each.parent == step]
 
     def _may_be_reached(self, failure: Entry) -> bool:
         """Returns whether this run may have seen the failure.
@@ -353,7 +415,7 @@ class Journal:
         self.note_edit()
 
     def _keep(self, entries: list[Entry], child_count: int) -> None:
-        self._entries = [each for each in entries if each.kind != Kind.RETRY]
+        self._entries = [each for each in entries if each.kind not in (Kind.RETRY, Kind.TRIES)]
         if child_count or not self._entries:  # a checkpoint can't become empty
             content = {"children": child_count}
             if self.discarded_children:

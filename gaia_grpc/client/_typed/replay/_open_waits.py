@@ -21,6 +21,11 @@ LOST_TIMER = (
     "a timeout or sleep of asyncio can't end the wait %r, since asyncio's timers stop while a flow "
     "waits. Use signal.wait(timeout=...), or sleep(name, duration, unless=signal)"
 )
+LOST_MAP_TIMER = (
+    "a timeout or sleep of asyncio can't end the map %r, since asyncio's timers stop while a flow "
+    "waits. Give the map a deadline, or race it against sleep(name, duration)"
+)
+SEARCH_FAILED = "can't check for timeouts of asyncio around a wait: %r"
 IO_OUTSIDE_STEPS = (
     "flow %s leaves its worker for a wait while %s seems to await something outside a step. That "
     "branch gets no further until a wait ends; if that is I/O, move it into a step"
@@ -42,6 +47,8 @@ class OpenWaits:
         self._watchers: dict[Call, asyncio.Task[None]] = {}
         self._search: asyncio.Task[Fail | None] | None = None
         self._searched = asyncio.Event()
+        self._limited: asyncio.Future[dict[object, bool]] | None = None
+        """What `_awaited` is about to find, for the maps that begin together."""
         self._function_in_io: str | None = None
         """The name of the function in which the last search has found I/O."""
         self.has_stalled_branch = False
@@ -104,6 +111,22 @@ class OpenWaits:
                 await let_branches_run()
             await self._order.wait_for_readers()
 
+    async def refuse_timer_around(self, call: Call) -> None:
+        """Raises `Fail` if a timer of asyncio limits this map, which is about to start children."""
+        if self._limited is None or self._limited.done():
+            loop = asyncio.get_running_loop()
+            self._limited = limited = loop.create_future()
+            loop.call_soon(lambda: limited.set_result(self._awaited()))
+        if (await asyncio.shield(self._limited)).get(call.task):
+            raise Fail(LOST_MAP_TIMER % call.name)
+
+    def _awaited(self) -> dict[object, bool]:
+        try:
+            return awaited_futures(self._ending.main, self.function)
+        except Exception as error:  # another version of asyncio must not fail the flow
+            LOG.warning(SEARCH_FAILED, error)
+            return {}
+
     async def _timer_refusal(self) -> Fail | None:
         """The search has a task of its own, since it can read only suspended coroutines."""
         if not (self._has_timed_wait.is_set() or self._children.is_dry) or self._ending.is_over:
@@ -123,7 +146,7 @@ class OpenWaits:
             waits = {each.task for each in self._order.calls}
             self._function_in_io = function_in_io(futures, waits, self.function)
         except Exception as error:  # another version of asyncio must not fail the flow
-            LOG.warning("can't check for timeouts of asyncio around a wait: %r", error)
+            LOG.warning(SEARCH_FAILED, error)
             return None
         for call in self._groups:
             if call.is_timed and futures.get(call.task):

@@ -24,6 +24,7 @@ MAX_CALL_WAIT_S = 60.0
 MARGIN_S = 2.0
 """By this much, code outside steps may be slower than in the earlier run."""
 UNEXPECTED_CALL_WAIT_S = 0.05
+TWIN_SLICE_S = 0.05
 WAIT_SLICES = 20
 """A wait has slices, so that a blocked event loop uses up only one of them."""
 MAX_MOVES = 10
@@ -87,6 +88,8 @@ class Call:
     """Whether it waits for children: a map, a sleep or a signal."""
     is_timed: bool = False
     """Whether it is a sleep or a signal."""
+    is_own: bool = False
+    """Whether the task's function itself makes it, and no branch or step."""
     end_ms: float | None = None
     """The log time at which the last child finished, if the outcome is new."""
     task: asyncio.Task[Any] = field(default_factory=running_task)
@@ -122,6 +125,9 @@ class Order:
                 if entry.is_expected and entry.is_compared:
                     self._expected.append(entry)
         self.has_stored_outcomes = bool(self._queue)
+        self.is_unmarked = bool(self._queue) and _is_unmarked(self._queue[-1])
+        """Whether the last stored outcome is from a release that does not mark own calls."""
+        self._has_waited_in_vain = False
         self._passed: set[Entry] = set()
         """Stored outcomes that sequential code has gone past."""
         self.has_new_outcome = False
@@ -160,11 +166,37 @@ class Order:
             (each.is_expected and each.is_compared) or not self.has_new_outcome for each in stored
         )
 
-    @property
-    def has_expected_calls_ahead(self) -> bool:
-        """Returns whether the journal ends with calls that this run has neither made nor passed."""
-        uncalled = (each for each in self._queue if each in self._uncalled.get(each.name, ()))
-        return any(each.is_expected and each.is_compared for each in uncalled)
+    def expected_ahead(self) -> Iterator[Entry]:
+        """Yields the stored calls that this run has neither made nor passed, in their order."""
+        return filter(self._is_due, self._queue)
+
+    def due_before(self, end: Entry | None) -> Entry | None:
+        """Returns the function's next stored call, if that comes before this outcome."""
+        for entry in self._queue:
+            if entry is end:
+                break
+            if entry.is_own and self._is_due(entry):
+                return entry
+        return None
+
+    def _is_due(self, entry: Entry) -> bool:
+        is_uncalled = entry in self._uncalled.get(entry.name, ())
+        return is_uncalled and entry.is_expected and entry.is_compared
+
+    async def uncalled_twin(self, checksums: list[int]) -> Entry | None:
+        """Returns a stored step with this function and these arguments, if no branch calls it.
+
+        It decides before `_makes_a_call` would give that step up.
+        """
+        for twin in [each for each in self._queue if each.content.get("call") == checksums]:
+            slices = limit = (min(twin.at_s or 0, MAX_CALL_WAIT_S) + MARGIN_S / 2) / TWIN_SLICE_S
+            while self._is_due(twin) and twin.at_s is not None and not self.is_closed:
+                if slices <= 0:
+                    return twin
+                head = self._call_of(self._queue[0])
+                slices = limit if head and not self._missing_calls() else slices - 1
+                await asyncio.sleep(TWIN_SLICE_S)
+        return None
 
     def is_unseen(self, call: Call) -> bool:
         """Returns whether the call's stored outcome came after the end of the last run.
@@ -173,6 +205,10 @@ class Order:
         """
         unseen = takewhile(lambda each: not each.is_seen, reversed(self._queue))
         return any(each is call.entry for each in unseen)
+
+    def stop_expecting(self) -> None:
+        """The next run may take another path from here on."""
+        self._journal.stop_expecting(self._queue)
 
     def _is_stored(self, entry: Entry) -> bool:
         call = self._call_of(entry)
@@ -191,6 +227,7 @@ class Order:
     def begin(self, name: str, kinds: Container[str]) -> Call:
         """Returns a new call, with its stored outcome if it has one of these kinds."""
         call = self._calls[name] = Call(name)
+        call.is_own = call.task is self._owner and self._parent is None
         if (stored := self._uncalled.get(name)) and stored[0].kind in kinds:
             call.entry, call.is_replayed = stored.popleft(), True
             if not call.entry.is_compared:  # the function has not left its path after all
@@ -209,6 +246,10 @@ class Order:
         entry.at_s = round(self._clock() - self._start_s, 2)
         if self._in_flight or call.task is not self._owner:
             entry.beside = len(self._in_flight)
+        entry.is_own = call.is_own
+        if self._queue and call.is_own and any(map(_is_unmarked, self.expected_ahead())):
+            # New code has added it before the calls of an older journal, and may be rolled back.
+            entry.is_own = entry.is_expected = False
         call.entry = entry
         self._queue.append(entry)
         self._journal.append(entry)
@@ -329,8 +370,9 @@ class Order:
     def _give_turn(self, call: Call) -> None:
         entry = self._queue.popleft()
         entry.branch = call.branch
-        if not entry.is_seen:
+        if not entry.is_seen or (entry.is_own and not entry.is_expected and call.is_replayed):
             entry.is_seen = True
+            entry.is_expected |= entry.is_own  # the function has kept its path after all
             self._journal.note_edit()
         self.has_new_outcome |= not call.is_replayed
         call.is_waiting = False
@@ -349,9 +391,7 @@ class Order:
     async def _wait_for_function(self, entry: Entry) -> None:
         """Waits for what the next outcome lacks. If that does not come, changes the order."""
         call = self._call_of(entry)
-        if call is None and self._has_another_limit(entry):
-            self._repeat_losers()
-        elif call is None:
+        if call is None:
             if self._has_passed(entry) or not await self._makes_a_call(entry):
                 self._go_on_without(entry)
         elif not call.is_waiting or call.end_ms is not None:  # the cluster has to respond first
@@ -363,29 +403,6 @@ class Order:
         elif not await self._makes_a_call(entry):
             self._expect_fewer_calls(self._missing_calls())
 
-    def _has_another_limit(self, entry: Entry) -> bool:
-        """Returns whether a call that lost against this stored sleep now races a new sleep.
-
-        This is a guess. Programs of 0.10.0, whose retries repeated each loser, rely on it.
-        """
-        if not entry.name.endswith("//sleep") or len(self._queue) < 2:
-            return False
-        loser = self._call_of(self._queue[1])
-        if loser is None or not loser.expects_cancellation or loser.is_cancelled:
-            return False
-        return len(self._calls) > (entry.beside or 0) and any(
-            each.name.endswith("//sleep") for each in self._in_flight
-        )
-
-    def _repeat_losers(self) -> None:
-        """Skips the stored sleep, and lets the calls that lost against it run again."""
-        self._queue.popleft().at_s = None
-        while self._queue and (call := self._call_of(self._queue[0])) and call.expects_cancellation:
-            self._give_turn(call)
-        for each in self._queue:
-            each.is_expected = False
-        self._journal.note_edit()
-
     def _has_passed(self, entry: Entry) -> bool:
         """Returns whether sequential code has gone past the place where it made this call."""
         return entry.beside is None and any(
@@ -393,13 +410,14 @@ class Order:
         )
 
     async def _makes_a_call(self, entry: Entry) -> bool:
-        if not entry.is_expected:
+        if not entry.is_expected or self._has_waited_in_vain:
             return await self._changes_within(UNEXPECTED_CALL_WAIT_S)
         if await self._changes_within(min(entry.at_s or 0, MAX_CALL_WAIT_S) + MARGIN_S):
             return True
         LOG.warning(WAITED_IN_VAIN, entry.name)
-        for each in self._queue:  # the code has changed, so one long wait is enough
-            each.is_expected = False
+        self._has_waited_in_vain = True  # the code has changed, so one long wait is enough
+        for each in self._queue:
+            each.is_expected &= each.is_own
         return False
 
     async def _changes_within(self, timeout_s: float) -> bool:
@@ -423,7 +441,10 @@ class Order:
                 self._journal.move(entry, before=uncalled)
                 return
         self._passed.update(passed)
-        while self._queue and self._call_of(self._queue[0]) is None:
+        self._queue.popleft().at_s = None
+        while self._queue and not self._call_of(head := self._queue[0]):
+            if head.is_own and head.is_expected:  # the function may be about to make that call
+                break
             self._queue.popleft().at_s = None
         self._journal.note_edit()
 
@@ -433,3 +454,8 @@ class Order:
                 break
             entry.beside = max(entry.beside - count, 0)
         self._journal.note_edit()
+
+
+def _is_unmarked(entry: Entry) -> bool:
+    """Only the function itself can have made a call with nothing beside it."""
+    return entry.beside is None and not entry.is_own

@@ -73,12 +73,11 @@ class Races:
             winners.pop(each, None)
 
     def refusal(self, abandoned: Collection[Call]) -> Fail | None:
-        """Returns the error if a sleep or signal has lost unfairly. For other calls it warns."""
+        """Returns the error if a call has lost unfairly. A step or map that is stored so stays."""
         for call in abandoned:
             if (winner := self._overdue_calls.pop(call, None)) is not None:
                 LOG.warning(OVERDUE_CALL, call.name, winner.name)
-            if (winner := self._late_calls.pop(call, None)) is not None:
-                if call.is_timed:
-                    return Fail(LATE_CALL % (call.name, winner.name))
-                LOG.warning(LATE_CALL, call.name, winner.name)
+            winner = self._late_calls.pop(call, None)
+            if winner is not None and (call.is_timed or not call.is_replayed):
+                return Fail(LATE_CALL % (call.name, winner.name))
         return None

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Container, Iterator, Sequence
+
+from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.client._typed.replay._journal import Entry
 from gaia_grpc.client._typed.values._error_parts import NOT_IN_COPY
-from gaia_grpc.client.jobs import Retry
+from gaia_grpc.client.jobs import Release, Retry
 from gaia_grpc.errors import TaskOutcomeError
 
 
@@ -16,21 +19,37 @@ class RaisedErrors:
         """An error may be unhashable. Keeping it keeps its id unique."""
         self.copies: list[Exception] = []
         """Those that were loaded from the journal."""
-        self._handling_steps: list[tuple[BaseException, str]] = []
+        self._maps: list[tuple[Entry, list[Task]]] = []
+        self.in_cleanup: set[Entry] = set()
+        """The cancelled calls whose `except` or `finally` block has made a call."""
 
     def add(self, error: BaseException, entry: Entry) -> None:
         """One error may pass through a step and the steps around it."""
         self._by_id.setdefault(id(error), (error, []))[1].append(entry)
 
-    def add_handling_step(self, error: BaseException, name: str) -> None:
-        """Notes a step that has finished while the function was handling this error."""
-        self._handling_steps.append((error, name))
+    def add_map(self, entry: Entry, children: list[Task]) -> None:
+        """The function may raise the error of one of these children."""
+        self._maps.append((entry, children))
+
+    def map_of(self, error: BaseException) -> Entry | None:
+        """Returns the first map with a child whose error has led to this one."""
+        ids = {at.task_id for at, _ in self._trace(error, None) if isinstance(at, TaskOutcomeError)}
+        maps = (entry for entry, found in self._maps if any(at.task_id in ids for at in found))
+        return next(maps, None)
+
+    def handled_entries(self, handled: BaseException) -> list[Entry]:
+        """Returns the failures behind the error of an `except` or `finally` block."""
+        found = [
+            self._by_id[id(each)][1][-1] for each in _unwrap(handled) if id(each) in self._by_id
+        ]
+        if isinstance(handled, asyncio.CancelledError):
+            self.in_cleanup.update(found[:1])
+        return found
 
     def clear(self) -> None:
         """Their tracebacks refer to the run."""
         self._by_id.clear()
         self.copies.clear()
-        self._handling_steps.clear()
 
     def causes_of(self, error: BaseException) -> list[Entry | None]:
         """Returns the entries of the steps that caused the error, and None for each child."""
@@ -43,10 +62,18 @@ class RaisedErrors:
         causes = (cause for _, causes in self._trace(error, step) for cause in causes)
         return [each.name for each in causes if each is not None and each.parent == step]
 
-    def steps_that_handled(self, error: BaseException) -> list[str]:
-        """Returns the steps that finished during the handling of the error, or of its causes."""
-        final = {id(each) for each, _ in self._trace(error, None)}
-        return [name for each, name in self._handling_steps if id(each) in final]
+    def last_causes_of(self, error: BaseException, step: str | None = None) -> list[Entry]:
+        """Returns the calls inside the step or function that caused the error.
+
+        Of calls that have raised one object, as those of a mock do, it returns only the last.
+        """
+        return [last for _, causes in self._trace(error, step) for last in causes[-1:] if last]
+
+    def is_request(self, error: BaseException) -> bool:
+        """Returns whether the function itself asks for another run, unlike one of its steps."""
+        if isinstance(error, BaseExceptionGroup):
+            return any(map(self.is_request, error.exceptions))
+        return isinstance(error, Retry | Release) and id(error) not in self._by_id
 
     def _trace(
         self, error: BaseException, parent: str | None

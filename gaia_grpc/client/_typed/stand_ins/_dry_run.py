@@ -35,6 +35,7 @@ class DryChildren(Children):
         self.has_failed = False
         """Whether the flow's function has raised an error. That of a hook does not count."""
         self.false_patches: list[str] = []
+        self.changed_steps: list[str] = []
         self.doubt = ""
         """Why the check can't say that the flow fits, although its replay succeeds."""
         self._results: defaultdict[str, list[bytes]] = defaultdict(list)
@@ -46,7 +47,10 @@ class DryChildren(Children):
         """Returns the results of a map's completed children, even if others are still open."""
         return self._results[group]
 
-    def report_end(self, patches: Mapping[str, bool], *, has_failed: bool) -> None:
+    def report_end(
+        self, patches: Mapping[str, bool], changed_steps: list[str], *, has_failed: bool
+    ) -> None:
+        self.changed_steps = changed_steps
         self.false_patches = [name for name, value in patches.items() if not value]
         self.has_failed = has_failed
 

@@ -30,8 +30,6 @@ class _Position:
     """Waits for the next message so far."""
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Concurrent readers take turns, so that each message goes to one of them."""
-    has_branch: bool = False
-    """Whether a branch has called `next`. The function may stop it between any two calls."""
 
     def advance(self, size_bytes: int) -> None:
         self.read_count += 1
@@ -53,21 +51,12 @@ class MailboxReaders:
         """The number of messages that `next` has returned so far, by mailbox."""
         return {name: each.read_count for name, each in self._positions.items()}
 
-    @property
-    def counts_of_function(self) -> dict[str, int]:
-        """The read counts of the mailboxes that the flow's function has used, but no branch."""
-        positions = self._positions.items()
-        return {name: each.read_count for name, each in positions if not each.has_branch}
-
-    async def next(
-        self, mailbox: str, perform: Callable[[Wait], Awaitable[Task]], *, in_branch: bool
-    ) -> Task:
+    async def next(self, mailbox: str, perform: Callable[[Wait], Awaitable[Task]]) -> Task:
         """Returns the next message, or the wait that has ended without one.
 
         A message counts as read only once this returns, so a cancelled call loses none.
         """
         position = self._positions[mailbox]
-        position.has_branch |= in_branch
         async with position.lock:
             wait = Wait("", "", mailbox, position.read_count, position.wait_count)
             if (wait.read_count, wait.wait_index) == (position.warning_index, 0):

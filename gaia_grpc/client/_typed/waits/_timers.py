@@ -11,7 +11,7 @@ import asyncio
 import gc
 import inspect
 from collections.abc import Collection, Iterable, Iterator, Set
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from types import CoroutineType, FunctionType, GeneratorType, MethodType
 from typing import Any
 
@@ -124,7 +124,9 @@ def _shielded(future: asyncio.Future[Any]) -> Iterator[object]:
 
 
 def _is_asleep(future: object) -> bool:
-    sleeps = (each for each in _stack(_coroutine_of(future)) if _is_call_of(each, "sleep"))
+    """A sleep inside a step is that step's work."""
+    stack = takewhile(lambda each: each.__qualname__ != "Run.step", _stack(_coroutine_of(future)))
+    sleeps = (each for each in stack if _is_call_of(each, "sleep"))
     return any(inspect.getcoroutinelocals(each).get("delay", 0) > 0 for each in sleeps)
 
 
@@ -135,7 +137,7 @@ def _coroutine_of(future: object) -> object:
 def _stack(coroutine: object) -> Iterator[CoroutineType[Any, Any, Any]]:
     while isinstance(coroutine, CoroutineType):
         yield coroutine
-        coroutine = coroutine.cr_await
+        coroutine = getattr(coroutine.cr_await, "__wrapped__", coroutine.cr_await)
 
 
 def _is_call_of(coroutine: CoroutineType[Any, Any, Any], name: str) -> bool:

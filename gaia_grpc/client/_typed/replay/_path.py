@@ -1,0 +1,109 @@
+"""Holds a run that leaves the path which earlier runs have stored, before it has a new effect.
+
+Only the function's own calls must come in their stored order. A branch may merely be slow, or wait
+for a semaphore, so a call of it is known to be replaced only if its arguments show that.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Any
+
+from gaia_grpc.client._typed.replay._fit import Fit, describe_call, describe_entry
+from gaia_grpc.client._typed.replay._journal import Entry, Journal, Kind
+from gaia_grpc.client._typed.replay._order import Call, Order, let_branches_run
+from gaia_grpc.client._typed.stand_ins._local import STEP_CHANGED
+from gaia_grpc.client._typed.values._arguments import Arguments, MovedArguments
+from gaia_grpc.client._worker._hold import Hold
+
+LEFT_PATH = (
+    "the function %s where it had called %s. Roll the code back, or guard the change with "
+    "`patched`. If the code is unchanged, read clocks, flags and databases in steps, and keep "
+    "job.attempt out of names. If it raises a child's error after a step, write "
+    "`raise Retry(str(error)) from error`"
+)
+MOVED_ARGUMENT = (
+    "an argument has moved between the step %r and the step %r. Compute the list in a step, or "
+    "name each step after its item. To exclude an argument, bind it with functools.partial"
+)
+LOST_CHANGE = (
+    "the step %r gets an argument without the change that the stored step %r had made to it. Let "
+    "that step return its change. To exclude an argument, bind it with functools.partial"
+)
+NOT_CANCELLED = (
+    "the function no longer cancels the step %r, after which it had called %s. Roll the code back, "
+    "or guard the change with `patched`"
+)
+START_OVER = "To start over, cancel the task and run `gaia tasks requeue --from-start`"
+
+
+class Path:
+    """Each method returns what ends the run, or None if it may continue."""
+
+    def __init__(self, journal: Journal, order: Order, fit: Fit) -> None:
+        self._journal, self._order, self._fit = journal, order, fit
+        self.arguments = MovedArguments()
+
+    def at_own_call(self, call: Call) -> Hold | None:
+        if call.entry.at_s is None if call.entry else call.name in self._journal.values:
+            return None  # its outcome has no place in the order
+        due = self._order.due_before(call.entry)
+        return None if due is None else _left_path(_calls(call), describe_entry(due))
+
+    async def at_new_own_call(self, call: Call) -> Hold | None:
+        """The function is about to run a step, or to start a child."""
+        due = await self._fit.wait_ahead(is_map=call.is_wait and not call.is_timed)
+        return None if due is None else _left_path(_calls(call), due)
+
+    async def at_end(self, *, continues: bool) -> Hold | None:
+        """The next round would repeat all that is ahead, also in branches and older journals."""
+        entry = self._order.due_before(None)
+        if entry is None and continues:
+            entry = await self._fit.entry_ahead()
+        due = (
+            describe_entry(entry) if entry else await self._fit.wait_ahead(in_any_journal=continues)
+        )
+        action = "continues as new" if continues else "returns"
+        return None if due is None else _left_path(action, due)
+
+    def at_stored_step(self, call: Call, arguments: Arguments, entry: Entry) -> Hold | None:
+        if entry.content.get("call") == arguments.checksums:
+            return None
+        return self._compare(call, arguments, entry.content)
+
+    async def at_new_step(self, call: Call, arguments: Arguments) -> Hold | None:
+        if is_replaying := self._order.is_replaying or any(self._order.expected_ahead()):
+            await let_branches_run()  # the other steps of a `gather` show their arguments
+        if (hold := self._compare(call, arguments, None)) is not None or not is_replaying:
+            return hold
+        if arguments.has_data and (twin := await self._order.uncalled_twin(arguments.checksums)):
+            return _left_path(_calls(call), describe_entry(twin))
+        await asyncio.sleep(0)  # one of those steps may be about to hold the run
+        return None
+
+    def _compare(
+        self, call: Call, arguments: Arguments, line: dict[str, Any] | None
+    ) -> Hold | None:
+        if (other := self.arguments.other_step(call.name, arguments, line)) is not None:
+            return _hold(MOVED_ARGUMENT % (other, call.name))
+        if (other := self.arguments.step_of_lost_change(arguments, line)) is not None:
+            return _hold(LOST_CHANGE % (call.name, other))
+        return None
+
+    def at_missing_cancellation(self, call: Call) -> Hold | None:
+        """The step would run again, although the function has reacted to its failure."""
+        effects = (each for each in self._order.expected_ahead() if each.is_own and each.has_effect)
+        due = next(effects, None)
+        return None if due is None else _hold(NOT_CANCELLED % (call.name, describe_entry(due)))
+
+
+def _calls(call: Call) -> str:
+    return f"calls {describe_call(Kind.MAP if call.is_wait else Kind.VALUE, call.name)}"
+
+
+def _left_path(action: str, due: str) -> Hold:
+    return _hold(LEFT_PATH % (action, due))
+
+
+def _hold(text: str) -> Hold:
+    return Hold(f"{STEP_CHANGED}{text}. {START_OVER}")

@@ -1,0 +1,153 @@
+"""Checksums of a step's arguments, by which a replay notices that steps have changed places.
+
+The step's line has them under two keys:
+
+    call     that of its function's name, and one for each argument; 0 for one that is no data
+    changed  the indexes in `call` of the arguments that the step has changed
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import re
+from collections.abc import Callable, Sequence
+from datetime import date
+from decimal import Decimal
+from enum import Enum
+from functools import partial
+from pathlib import PurePath
+from typing import Any
+from uuid import UUID
+from zlib import crc32
+
+from pydantic import BaseModel
+
+LONG_LIST = 8
+"""Of a longer one only the ends count, since a chat may pass its whole history to each step."""
+_DIGITS = re.compile(r"\d+")
+
+
+class Arguments:
+    """Those of one call of a step."""
+
+    def __init__(self, function: Callable[..., Any], values: Sequence[Any]) -> None:
+        while isinstance(function, partial):  # what it binds is not compared
+            function = function.func
+        self.values = getattr(function, "__qualname__", type(function).__name__), *values
+        self.checksums = list(map(_checksum, self.values))
+
+    @property
+    def has_data(self) -> bool:
+        return any(self.checksums[1:])
+
+    def is_unchanged(self, index: int) -> bool:
+        value, checksum = self.values[index], self.checksums[index]
+        return isinstance(value, str | int) or not checksum or _checksum(value) == checksum
+
+    def describe(self) -> dict[str, Any]:
+        """Returns the keys for the line of the finished step."""
+        if not self.has_data:
+            return {}
+        if changed := [at for at in range(1, len(self.values)) if not self.is_unchanged(at)]:
+            return {"call": self.checksums, "changed": changed}
+        return {"call": self.checksums}
+
+
+def _checksum(value: Any) -> int:
+    """A client or a session gets 0. So does a flag, which would match that of any other step."""
+    if type(value) is str:
+        return crc32(value.encode("utf-8", "replace"))
+    if value is None or type(value) is bool:
+        return 0
+    if type(value) is bytes:
+        return crc32(value)
+    if type(value) is list and len(value) > LONG_LIST:
+        value = len(value), value[:2], value[-2:]
+    try:
+        return crc32((repr(value) if type(value) is int else _ENCODER.encode(value)).encode())
+    except Exception:  # an argument may be anything, and a thread may be changing it
+        return 0
+
+
+def _as_data(value: Any) -> Any:
+    """Leaves out each field with a default, which may be new, or have the time of the run."""
+    if isinstance(value, BaseModel):
+        fields = type(value).model_fields.items()
+        return [vars(value).get(name) for name, each in fields if each.is_required()]
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return [
+            getattr(value, each.name, None)
+            for each in dataclasses.fields(value)
+            if each.init and each.default is each.default_factory is dataclasses.MISSING
+        ]
+    if isinstance(value, date | Decimal | UUID | PurePath | Enum | bytes):
+        return str(value)
+    raise TypeError
+
+
+_ENCODER = json.JSONEncoder(sort_keys=True, default=_as_data)
+
+
+class MovedArguments:
+    """Finds an argument that has left one step of a run, and come to another.
+
+    A constant, a time or a new id only ever leaves, so it may change. But a deployment may give one
+    step a new model, while the next keeps the old one. So only the steps of a loop are compared,
+    which have one function, and names that differ in a number; others only if they swap a value.
+    """
+
+    def __init__(self) -> None:
+        self.changed_steps: list[str] = []
+        """The stored steps that have got other arguments."""
+        self._left: dict[tuple[object, int], str] = {}
+        """The names of steps by a place and its stored checksum."""
+        self._come: dict[tuple[object, int], str] = {}
+        self._changes: dict[tuple[int, int, int, int], str] = {}
+        """By the function, the index, the stored checksum and the new one."""
+        self._lost: dict[int, tuple[object, int, str]] = {}
+        """By id: an object that lacks the change of a replayed step, its checksum, and the step."""
+
+    def other_step(
+        self, name: str, arguments: Arguments, line: dict[str, Any] | None
+    ) -> str | None:
+        """Returns the step from or to which an argument has moved. A new step has no `line`."""
+        new, found = arguments.checksums, list[str | None]()
+        if line is None:
+            for index in range(1, len(new)) if self._left else ():
+                found.append(self._left.get((_place(name, new, index), new[index])))
+        elif (old := line.get("call", new))[1:] != new[1:]:
+            self.changed_steps.append(name)
+            for index in range(1, len(new)) if len(old) == len(new) else ():
+                if old[index] and new[index] and old[index] != new[index]:
+                    place = _place(name, new, index)
+                    found += (
+                        self._left.get((place, new[index])),
+                        self._come.get((place, old[index])),
+                    )
+                    found.append(self._changes.get((new[0], index, new[index], old[index])))
+                    self._left[place, old[index]] = self._come[place, new[index]] = name
+                    self._changes[new[0], index, old[index], new[index]] = name
+        return next((each for each in found if each not in (None, name)), None)
+
+    def note_replay(self, name: str, arguments: Arguments, line: dict[str, Any]) -> None:
+        """The step has returned its stored value. A branch may have made the change meanwhile."""
+        for index in line["changed"]:
+            is_there = len(line["call"]) == len(arguments.values) and arguments.checksums[index]
+            if is_there and arguments.is_unchanged(index):
+                value = arguments.values[index]
+                self._lost.setdefault(id(value), (value, arguments.checksums[index], name))
+
+    def step_of_lost_change(self, arguments: Arguments, line: dict[str, Any] | None) -> str | None:
+        """Returns a replayed step whose change to one of these arguments is missing."""
+        pairs = zip(arguments.values, arguments.checksums, strict=True) if self._lost else ()
+        for value, checksum in pairs:
+            if (lost := self._lost.get(id(value))) is not None:
+                stored = [checksum] if line is None else line.get("call", [checksum])
+                if checksum not in stored or (line is None and checksum == lost[1]):
+                    return lost[2]
+        return None
+
+
+def _place(name: str, checksums: list[int], index: int) -> object:
+    return _DIGITS.sub("", name), checksums[0], index
