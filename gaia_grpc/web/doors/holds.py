@@ -8,7 +8,7 @@ from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Hashable
 from typing import Final, Generic, TypeVar
 
-from gaia.join.v1.join_pb2 import GetHoldRequest
+from gaia.join.v1.join_pb2 import GetHoldRequest, GetHoldResponse
 
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, UnavailableError
@@ -102,12 +102,16 @@ class Holds:
         return response
 
 
-async def _ask(connection: Connection, found: Pass) -> GaiaError | None:
+async def read_hold(connection: Connection, found: Pass) -> GetHoldResponse:
     request = GetHoldRequest(
         classroom_id=found.classroom_id, student_id=found.student_id, hold_key=found.hold_key
     )
+    return await connection.call(lambda peer: peer.joining.GetHold, request, timeout=ASK_TIMEOUT_S)
+
+
+async def _ask(connection: Connection, found: Pass) -> GaiaError | None:
     try:
-        await connection.call(lambda peer: peer.joining.GetHold, request, timeout=ASK_TIMEOUT_S)
+        await read_hold(connection, found)
     except GaiaError as error:
         return error
     return None

@@ -22,7 +22,7 @@ from tests.support.patience import PATIENCE_S
 from tests.web.browser import check_access, use_sources, visit
 from tests.web.lesson import until
 from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, make_room
-from tests.web.sets.test_lesson_pages import GO, cells, download, press, school  # noqa: F401
+from tests.web.sets.test_lesson_pages import GO, cells, download, phone, press, school  # noqa: F401
 from tests.web.sets.weekly import SHIFTED
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
@@ -210,6 +210,23 @@ async def test_a_rename_needs_a_name_of_its_own_and_equal_names_have_numbers(sch
             await expect(page.locator(rows)).to_have_text(
                 ["Anna Berg", "Benno Ott", "Mia 1", "Mia 2"]
             )
+
+
+async def test_a_reload_shows_a_student_her_new_name_and_keeps_an_unchanged_one(school):
+    client = school.client
+    room = await make_room(client, "renamed", ["Anna Berg", "Anna Braun"], QUESTIONS[:1])
+    code = (await client.joining.open(room.classroom_id)).code
+    version = "() => localStorage.getItem(Object.keys(localStorage).find((at) => /seats/.test(at)))"
+    async with phone(school, code, "Anna Br.") as anna:
+        await anna.wait_for_function(f"() => /nameVersion/.test(({version})())")
+        for typed, shown in (("Anna Braun", "Anna Br."), ("Anna", "Anna"), ("Hanna Ott", "Hanna")):
+            await client.own_classes.change(
+                room.classroom_id, names={room.ids["Anna Braun"]: typed}
+            )
+            async with anna.expect_response("**/join/name") as told:
+                await anna.reload()
+            assert "Braun" not in await (await told.value).text()
+            await expect(anna.locator("header > bdi")).to_have_text(shown)
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@
 //   main.js      chooses the screen by the address and by what the device remembers
 //   device.js    the browser's storage
 //   seats.js     the names that the device holds, and whose device it is
+//   rename.js    follows a change of her name
 //   calls.js     its calls to the web process
 //   entry.js     the code and the name, or a personal link
 //   desk.js      a student's work: follows it, hands in, asks for help
@@ -23,6 +24,7 @@ import { inMemory, inTab, onDevice } from "./device.js";
 import { Entry, EntryScreen } from "./entry.js";
 import { exampleLink } from "./example.js";
 import { Unsent } from "./question.js";
+import { followRename } from "./rename.js";
 import { forget, holderOf, keep, leaving, notesOf, repair, retire, seats, tidy } from "./seats.js";
 import { draw, html, show, words, wordsLoaded } from "./view.js";
 import { WorkScreen } from "./work.js";
@@ -103,6 +105,7 @@ function sit(seat, openedBy) {
   const own = new Desk(linkTo(seat.pass), notesOf(seat));
   [desk, seated] = [own, seat];
   own.openedBy = openedBy;
+  void followRename(seat);
   const end = () => {
     if (own.isClosed && !own.isLeaving) return;
     const notice = own.isLeaving ? "" : signedOut(own, seat);

@@ -9,6 +9,7 @@ import { Drafts } from "./drafts.js";
  * @property {string} pass After its end it still shows that this is her device.
  * @property {string} name
  * @property {string} [child] Stands for her whole name, if that is more than a given name.
+ * @property {string} [nameVersion] Changes when the teacher renames her.
  * @property {string} title The class.
  * @property {string} classKey Stands for the class, and is not its id.
  * @property {boolean} week Whether it outlasts the lesson.
