@@ -299,7 +299,10 @@ async def test_old_and_patched_workers_may_take_turns(first_seed):
             if await world.run(world.draw.choice([old, guarded])) == "completed":
                 break
         else:
-            await world.finish(lambda guarded=guarded: guarded)
+            if await world.finish(lambda guarded=guarded: guarded) == "held":
+                # Only these store a patch before an outcome that old code would have to skip.
+                assert {"notify", "listener"} & {each.kind for each in old}, world.seed
+                await world.finish(lambda old=old: old)
         world.assert_right(old, new)
 
 

@@ -90,4 +90,7 @@ class Watched(Generic[T]):
     def throw(self, *error: Any) -> Any:
         if self._followers.has_news:
             self._followers.tell_function()
-        return self._function.throw(*error)
+        try:
+            return self._function.throw(*error)
+        finally:
+            del error  # its traceback refers to this frame
