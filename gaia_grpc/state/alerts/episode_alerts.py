@@ -26,6 +26,7 @@ from gaia_grpc.state.alerts.record import AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore, Change
 from gaia_grpc.state.alerts.student_limits import StudentLimits
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
+from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import (
     LIFE_LEVEL,
     LISTINGS_LEVEL,
@@ -262,6 +263,8 @@ class EpisodeAlerts:
     def _close(self, episode: Episode, at_ms: int, teacher_id: str = "", note: str = "") -> None:
         self.episodes.frozen.changing(episode.number)
         episode.closed_ms = at_ms
+        if episode.key[3] == HELP_GROUP:
+            self._context.touch(topics.student_marks(episode.key[1]))
         record = self._store.records[episode.number]
         alert = record.message()
         alert.state = alert_pb2.ALERT_STATE_RESOLVED

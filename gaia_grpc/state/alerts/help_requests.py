@@ -34,7 +34,7 @@ from gaia_grpc.state.detector.patterns import (
 )
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
-from gaia_grpc.state.windows.timelines import Key, Timeline
+from gaia_grpc.state.windows.timelines import LIVE, Key, Timeline
 
 HELP_TYPES: Final = ("help",)
 CLOCK_LAG_MS: Final = 5_000
@@ -74,6 +74,13 @@ class HelpRequests:
         elif episode is None or episode.closed_ms < asked_ms:
             self._open(timeline, key, window, asked_ms)
         # Otherwise it arrived late, and a teacher has been there since.
+
+    def closed_ms(self, classroom_id: str, key: Key) -> int:
+        """Returns when a student's last live request in a classroom was closed, or 0."""
+        episode = self._alerts.episodes.get((LIVE, *key, HELP_GROUP))
+        record = None if episode is None or episode.is_open else self._store.get(episode.number)
+        alert = None if record is None else record.message()
+        return alert.resolved_at_ms if alert and alert.classroom_id == classroom_id else 0
 
     def is_later(self, record: AlertRecord, until_ms: int) -> bool:
         """Returns whether an open alert has a request that was made, or opened it, after a time.

@@ -2,7 +2,8 @@
 
 Written answers come minutes apart, so the patterns of errors, which look at a minute, miss them.
 answers/ finds the run. Its alert ends with a right answer, with a correction, or when the run is
-too old. A quiet time follows only if a teacher closed it or its time ran out.
+too old. A quiet time follows only if a teacher closed it or its time ran out, and ends
+with the lesson.
 
 From level 30 on, where answers are weighed (listing.py), a run that the patterns see is left to
 them. Right answers outweigh a slower run, unless it consists of texts.
@@ -17,7 +18,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia_grpc.state.alerts.episode_alerts import EpisodeAlerts
 from gaia_grpc.state.alerts.listing import Listing
 from gaia_grpc.state.alerts.model import ModelSeverities
-from gaia_grpc.state.base.commands import LISTINGS_LEVEL
+from gaia_grpc.state.base.commands import LISTINGS_LEVEL, NEXT_LESSON_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.detector.error_patterns import Finding
 from gaia_grpc.state.detector.features import WINDOW_MS
@@ -56,15 +57,27 @@ class WrongAnswers:
         self._alerts = alerts
         self._listing = listing
 
-    def follow(self, classroom_id: str, key: Key, run: Run | None, withdrawn_ms: int) -> None:
+    def follow(
+        self, classroom_id: str, key: Key, run: Run | None, withdrawn_ms: int, ended_ms: int
+    ) -> None:
         """Makes the alert of a student in an app fit the run that the marks show now.
 
         `withdrawn_ms` is the earliest hand-in that has just ceased to be wrong, or 0.
+        `ended_ms` is when the teacher last ended a lesson, or 0.
         """
         window = self._timelines.live.windows.get(key)
         if window is not None and window.classroom_id != classroom_id:
             return  # the student has other teachers now
         episode = self._alerts.episodes.get((LIVE, *key, ANSWERS_GROUP))
+        if (
+            episode is not None
+            and run is not None
+            and not episode.is_open
+            and episode.opened_ms <= ended_ms < run.first_ms
+            and self._context.feature_level >= NEXT_LESSON_LEVEL
+        ):
+            self._alerts.forget(episode)
+            episode = None
         if episode is None:
             if run is not None and window is not None and self._lists(window, run):
                 self._open(key, window, run)

@@ -182,7 +182,8 @@ class Effects:
         run = self._run_of(classroom_id, *key)
         # A teacher who has ended the lesson marks the rest in an empty room.
         if run is None or not self._lessons.was_ended(classroom_id, run.last_ms):
-            self._alerts.wrong_answers.follow(classroom_id, key, run, withdrawn_ms)
+            ended_ms = self._lessons.last_end_ms(classroom_id) if run else 0
+            self._alerts.wrong_answers.follow(classroom_id, key, run, withdrawn_ms, ended_ms)
 
     def _run_of(self, classroom_id: str, student_id: str, app_name: str) -> Run | None:
         """Returns the last run of wrong answers that is recent, and that no right one follows.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from gaia.answer.v1 import answer_pb2
@@ -38,6 +38,8 @@ class SetTable:
         self._answers = answers
         self._store = answers.store
         self.leading = Leading(context, answers.store)
+        self.on_classwork: Callable[[str], None] = lambda _: None
+        """Gets the classroom of each set that opens without a due time."""
         self.scores = Scores(context, answers, answers.assigning)
         self.commands: Mapping[str, CommandHandler] = {
             "put_set": self.put,
@@ -119,6 +121,8 @@ class SetTable:
             if not is_same or known.decimal_comma != body.decimal_comma:
                 concerned += self._answers.replace_question(content, form, body.decimal_comma)
         store.put_set(record)
+        if body.state == OPEN and known.state != OPEN:
+            self.on_classwork(body.classroom_id)
         self._answers.expiry.make_room()
         self._context.work.spent_us += len(planned) * QUESTION_US
         result = self._result(concerned)

@@ -72,7 +72,7 @@ def places(classroom_id: str) -> str:
 
 
 def student_marks(student_id: str) -> str:
-    """Returns the topic of changes in one student's answers, and of the end of her hold."""
+    """Returns the topic of changes in a student's answers, and of the end of a hold or request."""
     return f"marks/{student_id}"
 
 

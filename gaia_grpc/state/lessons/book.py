@@ -13,7 +13,8 @@ from gaia_grpc.state.lessons.lesson import Lesson
 MAX_LESSON_MS: Final = 43_200_000
 """A classroom that is never silent gets a new lesson after this long."""
 GRACE_MS: Final = 120_000
-"""After a teacher has ended a lesson, students finish their answers. That begins no new one."""
+"""After a teacher has ended a lesson, students finish their answers. That begins no new one,
+unless the teacher does: see `LessonTable.make_way`."""
 START: Final = attrgetter("start_ms")
 
 
@@ -26,7 +27,7 @@ class Book:
     deleted_ms: int = 0
     """Lessons that began up to this time are those of a deleted classroom with the same id."""
     break_ms: int = 0
-    """No lesson goes on past this time: an outage of doubted length follows it."""
+    """No lesson goes on past this time: an outage of doubted length, or the next one, follows."""
     deleted_school_id: str = ""
     """The school of that deleted classroom."""
     snapshot: int = 0

@@ -35,7 +35,9 @@ class LessonsRecord(_message.Message):
     deleted_ms: _builtins.int
     """Time at which a classroom with this id was last deleted; 0 if none was."""
     break_ms: _builtins.int
-    """No lesson goes on past this time, since an outage of doubted length follows; 0 if there is none."""
+    """No lesson goes on past this time, since an outage of doubted length or the next lesson follows;
+    0 if there is none.
+    """
     deleted_school_id: _builtins.str
     """School of the deleted classroom; empty if it had none, and below feature level 20."""
     @_builtins.property
