@@ -1,6 +1,7 @@
-// What all pages need at their start: the language, the focus, and the removal of the message in their HTML.
+// What all pages need at their start: the language, the focus, double taps, and the message in their HTML.
 
 import { keepFocus } from "./focus.js";
+import { ignoreSecondTaps } from "./taps.js";
 
 /** The server lists the files that it has, so an added language needs no new bundle. */
 const available = document.documentElement.getAttribute("data-languages")?.split(" ") ?? [];
@@ -19,6 +20,7 @@ export function start(render) {
   message?.remove();
   document.documentElement.lang = language;
   keepFocus();
+  ignoreSecondTaps();
   try {
     render();
   } catch (error) {

@@ -61,7 +61,7 @@ export function Ending({ socket, isStill, work }) {
     }
     setStep("");
   };
-  // The first button stays in its place, so that it keeps the focus and a double tap ends nothing.
+  // The first button stays in its place, so that it keeps the focus.
   return html`<div class="ending">
     <p class="do">
       <button class=${isStill && !step ? "main" : null} disabled=${step === "sent"} onClick=${() => setStep(step ? "" : "asked")}>
