@@ -40,6 +40,13 @@ auth_url = "http://127.0.0.1:{lms}/auth"
 token_url = "http://127.0.0.1:{lms}/token"
 keys_url = "http://127.0.0.1:{lms}/keys"
 """
+FIRST_FORMAT = """(questionId) => {
+    const key = "gaia.join.seats";
+    const [{ pass, name, title, classKey, week, endMs }] = JSON.parse(localStorage[key]);
+    localStorage.clear();
+    localStorage[key] = JSON.stringify([{ pass, name, title, classKey, week, endMs }]);
+    localStorage[`gaia.join.notes.${pass.slice(-16)}.draft.${questionId}`] = '"half a thought"';
+}"""
 REFUSALS = re.compile(r"Failed to load resource|^GAIA: ")
 
 
@@ -355,7 +362,7 @@ async def test_the_teacher_leads_and_typed_text_outlasts_each_of_her_steps(schoo
         await shows_her_text_with(f"no longer open.{TEXT.text}")
         await press(page, "Put it aside")
         await page.get_by_text("Not handed in (1)").click()
-        await press(page, "Delete this text")
+        await press(page, "Delete this answer")
         assert "thought" not in await stored(page)
 
 
@@ -373,14 +380,82 @@ async def test_an_answer_that_arrives_during_a_pause_counts_after_it(school):
         assert len(await room.answers()) == 1
 
 
-@pytest.mark.parametrize(("second", "offered"), [("Mia", 2), ("Mia Kurz", 1)])
-async def test_a_name_for_a_week_opens_at_a_tap_only_for_the_same_name(school, second, offered):
+@pytest.mark.parametrize(
+    ("first", "second", "week"),
+    few([("Anna Bauer", "Anna", True), ("Anna", "Anna", False), ("Anna B", "Anna B", False)], 1),
+)
+async def test_a_code_asks_who_is_there_after_a_child_of_the_same_name(school, first, second, week):
+    six = await open_room(school.client, [NUMBER], [first, "Ben"], week=week)
+    seven = await open_room(school.client, [FREE], [second])
     async with phone(school) as page:
-        for name in ("Mia", second):
-            room = await open_room(school.client, [FREE], [name], week=True)
-            await join_in(page, room.code, "Mia")
+        await join_in(page, six.code, "Anna")
+        await hand_in(page, "4711")
+        await expect(page.locator(".outcome")).to_contain_text("4711")
+        await press(page, "Other class")
+        await join_in(page, seven.code, "Anna")
+        for room in (six, seven, six):
             await press(page, "Other class")
-        await expect(page.locator(".seat small")).to_have_count(offered)
+            await expect(page.locator(".seat")).to_have_count(1)
+            await hand_in(page, room.code)
+            await expect(page.locator("h1")).to_have_text("Who are you?")
+            await pick(page, "Anna")
+        await expect(page.locator(".outcome")).to_contain_text("4711")
+
+
+@pytest.mark.parametrize("is_she", [True, False])
+async def test_a_name_for_a_week_opens_at_a_tap_only_if_she_says_that_it_is_hers(school, is_she):
+    homework = await open_room(school.client, [FREE], ["Mia"], week=True)
+    lesson = await open_room(school.client, [TEXT], ["Mia"])
+    async with phone(school) as page:
+        await join_in(page, homework.code, "Mia")
+        await page.get_by_role("textbox").fill("half a thought")
+        await press(page, "Other class")
+        await hand_in(page, lesson.code)
+        for button in ("Mia", "I am Mia"):
+            await page.get_by_role("button", name=button, exact=True).click()
+        await expect(page.locator("h1")).to_have_text("Are you also in 6a Science?")
+        await page.reload()
+        await press(page, "Yes" if is_she else "No")
+        await expect(page.locator("h1")).to_have_text(TEXT.text)
+        await next_lesson(lesson, page, "Mia")  # she is asked only once
+        await press(page, "Other class")
+        await expect(page.locator(".seat")).to_have_count(1 + is_she)
+        if is_she:
+            await page.locator(".seat").last.click()
+            await expect(page.get_by_role("textbox")).to_have_value("half a thought")
+        else:
+            await until_forgotten(page, "thought|leaving")
+            assert await homework.held() == []
+
+
+async def test_a_name_that_the_first_version_of_the_page_stored_opens_with_its_text(school):
+    room = await open_room(school.client, [FREE])
+    async with phone(school) as page:
+        await join_in(page, room.code, "Ben")
+        await page.evaluate(FIRST_FORMAT, room.set.question_ids[0])
+        await page.reload()
+        await expect(page.get_by_role("textbox")).to_have_value("half a thought")
+        await press(page, "Other class")
+        await page.locator("#code").fill(room.code)
+        await page.keyboard.press("Enter")
+        await expect(page.get_by_label("Your answer")).to_have_value("half a thought")
+
+
+async def test_one_answer_from_two_tabs_without_a_network_is_one_try(school):
+    room = await open_room(school.client, [NUMBER])
+    async with phone(school) as page:
+        await join_in(page, room.code, "Ben")
+        tab = await page.context.new_page()
+        await tab.goto(f"{school.origin}/join")
+        await tab.locator("#question").wait_for()
+        await page.context.set_offline(True)
+        for each in (page, tab):
+            await hand_in(each, "3")
+            await expect(each.locator(".outcome")).to_contain_text("saved on this device")
+        await page.context.set_offline(False)
+        for each in (page, tab):
+            await expect(each.locator(".outcome")).to_contain_text("Not yet")
+        assert [each.text for each in await room.answers()] == ["3"]
 
 
 async def until_forgotten(page, pattern):
@@ -431,7 +506,7 @@ async def test_one_child_keeps_her_work_in_each_class_until_she_signs_out(school
             await page.get_by_role("textbox").fill(f"a thought of {name}")
             await press(page, "Other class")
         await expect(page.locator(".seat small")).to_have_text(["Anna"])
-        await hand_in(page, lesson.code)
+        await join_in(page, lesson.code, "Anna Be.")
         await expect(page.get_by_role("textbox")).to_have_value("a thought of Anna Be.")
         await press(page, "Not Anna Be.?")
         await press(page, "Sign out")

@@ -19,7 +19,7 @@ import { draw } from "./view.js";
  *   answersExpireMs?: string, resultExpiresMs?: string }} WorkSet
  * @typedef {{ setId: string, title?: string, version: string, markedMs?: string, score?: Score }} ClosedSet
  * @typedef {{ sets?: WorkSet[], closedSets?: ClosedSet[], classroomName?: string, waits?: boolean,
- *   moreClosedSets?: number, outsideLesson?: boolean, version: string }} Work
+ *   moreClosedSets?: number, outsideLesson?: boolean, helpClosedMs?: string, version: string }} Work
  */
 
 const ENDS = ["NAME_FREED", "PASS_EXPIRED", "PASS_INVALID", "UNAUTHENTICATED"];
@@ -67,6 +67,7 @@ export class Desk {
     this.openedBy = undefined;
     this.whyNotLeft = "";
     this.isHelpSent = false;
+    this.isHelpLost = false;
     this.isAskedToLeave = false;
     this.isLeaving = false;
     this.isClosed = false;
@@ -133,6 +134,10 @@ export class Desk {
     const before = this.place();
     const known = this.work && this.openSets().map((each) => each.setId);
     this.work = work;
+    if (work.helpClosedMs && work.helpClosedMs !== this.notes.get("helpClosedMs")) {
+      this.notes.set("helpClosedMs", work.helpClosedMs);
+      this.notes.set("helpMs", undefined);
+    }
     if (!work.waits) this.drafts.unhide();
     if (before && work.closedSets?.some((each) => each.setId === before.set.setId))
       this.turn({ reading: before.set.setId });
@@ -363,14 +368,19 @@ export class Desk {
 
   async followHelp() {
     if (!this.hasAskedForHelp) return;
-    this.isHelpSent = false;
+    const countLost = () => this.link.app.counters.rejected + this.link.app.counters.dropped;
+    const lost = countLost();
+    this.isHelpSent = this.isHelpLost = false;
     draw();
     // After a reload the SDK first has to find a request that it could not send.
     await pause(FIRST_PAUSE_MS / 2);
     while (!(await this.link.app.flush()) && !this.isClosed) this.notes.set("helpMs", Date.now());
     this.isHelpSent = true;
+    this.isHelpLost = countLost() > lost;
+    if (this.isHelpLost) this.notes.set("helpMs", undefined);
     draw();
-    setTimeout(draw, this.notes.get("helpMs") + HELP_MS - Date.now() + FIRST_PAUSE_MS);
+    if (this.hasAskedForHelp)
+      setTimeout(draw, this.notes.get("helpMs") + HELP_MS - Date.now() + FIRST_PAUSE_MS);
   }
 
   /** @param {boolean} isAsked */

@@ -2,15 +2,15 @@
 
 import { NO_ANSWER, pause, post } from "./calls.js";
 import { inTab } from "./device.js";
-import { hasUnsentText, isHeld, seatIn, seats, settle, suspend } from "./seats.js";
+import { hasUnsentText, holderOf, isHeld, seatIn, seats, settle, suspend } from "./seats.js";
 import { draw, html, language, onInput, onSubmit, sentence, withName, words } from "./view.js";
 
 /**
  * @typedef {import("./seats.js").Seat} Seat
- * @typedef {{ name: string, ticket?: string, child?: string, seat?: Seat }} Name
- *   With a seat, this device has it by a link. Without a seat or a ticket it is taken.
+ * @typedef {{ name: string, holder: string, ticket?: string, child?: string, seat?: Seat }} Name
+ *   With a seat, this device has it already. Without a seat or a ticket it is taken.
  * @typedef {{ title: string, scan: string, class: string, names: Name[], extension?: string, expiresInS?: number }} Offer
- * @typedef {{ ticket: string, key: string, name: string, child?: string, title: string, classKey: string }} Taking
+ * @typedef {{ ticket: string, key: string, holder: string, name: string, child?: string, title: string, classKey: string }} Taking
  * @typedef {{ pass: string, expiresInS: number, title: string, class: string, name: string, child?: string }} Opened
  */
 
@@ -119,11 +119,12 @@ export class Entry {
     }
     const held = seatIn(answer.class);
     if (held && isHeld(held)) {
-      if (!held.isLink) return this.extend(held, answer.scan);
+      if (!held.isLink && !held.needsCode) return this.extend(held, answer.scan);
       // A link lasts months, and may have been tried on a tablet of the school.
       if (!this.offer) suspend(held);
-      const own = answer.names.find((each) => each.name === held.name);
-      if (own) own.seat = held;
+      const own = answer.names.find((each) => each.holder === holderOf(held.pass));
+      // A name that is free has lost its hold.
+      if (own && (held.isLink || !own.ticket)) own.seat = held;
     }
     answer.names.sort((one, other) => byName(one.name, other.name));
     const isLost = answer.names.some(
@@ -137,23 +138,34 @@ export class Entry {
   /** Goes on under the name that she has, for longer if the code allows. @param {Seat} held @param {string} code */
   async extend(held, code) {
     /** @type {import("./calls.js").Outcome<Offer>} */
-    const { answer } = await post("/join/names", { code, earlier: held.pass });
+    const { answer, reason } = await post("/join/names", { code, earlier: held.pass });
+    // `begin` asks again. She must not leave with the shorter stay unawares.
+    if (reason === NO_ANSWER) return this.change({ notice: words.stillTrying });
     const { name, child, title, classKey } = held;
+    const names = { holder: holderOf(held.pass), name, child, title, classKey };
     const gainMs = Date.now() + (answer?.expiresInS ?? 0) * 1000 - held.endMs;
     if (answer?.extension && gainMs > MIN_EXTENSION_MS && !this.isClosed)
-      await this.take({ ticket: answer.extension, key: newKey(), name, child, title, classKey });
+      await this.take({ ticket: answer.extension, key: newKey(), ...names });
     if (!this.isClosed) this.arrive(held);
   }
 
   async confirm() {
     const { offer, chosen: name } = this;
-    const { ticket, child, seat } = offer?.names.find((each) => each.name === name) ?? {};
+    const picked = offer?.names.find((each) => each.name === name);
+    if (!offer || !picked || this.isBusy) return;
+    const { ticket, holder, child, seat } = picked;
     // A hold would replace her link, and end with the lesson.
-    if (seat && !this.isBusy) return this.arrive(seat);
-    if (!offer || !ticket || this.isBusy) return;
+    if (seat?.isLink) return this.arrive(settle(seat));
+    if (seat) {
+      this.change({ isBusy: true });
+      await this.extend(settle(seat), offer.scan);
+      return this.change({ isBusy: false });
+    }
+    if (!ticket) return;
     await this.take({
       ticket,
       key: newKey(),
+      holder,
       name,
       child,
       title: offer.title,
@@ -164,12 +176,10 @@ export class Entry {
 
   /** Asks until there is an answer: the name may be this device's already. @param {Taking} taking */
   async take(taking) {
-    const { ticket, key, ...names } = taking;
+    const { ticket, key, holder, ...names } = taking;
     const last = seatIn(names.classKey);
-    const [earlier, unsent] = [
-      last?.pass,
-      hasUnsentText(last?.name === names.name ? last : undefined) ? "yes" : "",
-    ];
+    const earlier = last?.pass;
+    const unsent = holderOf(earlier ?? "") === holder && hasUnsentText(last) ? "yes" : "";
     inTab.set("taking", taking);
     this.change({ isBusy: true, notice: "" });
     while (!this.isClosed) {
@@ -228,6 +238,21 @@ export function EntryScreen({ entry, seats: held, sit }) {
           ${words.backTo(seat.title)}<small translate="no">${seat.name}</small>
         </button>`,
       )}
+    </main>`;
+}
+
+/**
+ * Asks about the same name in another class.
+ * @param {{ seat: Seat, other: Seat, answer: (isHers: boolean) => void }} props
+ */
+export function DoubtScreen({ seat, other, answer }) {
+  return html`
+    <header><bdi translate="no">${seat.name}</bdi></header>
+    <main key=${other.classKey}>
+      <h1 tabindex="-1">${withName(words.alsoIn, other.title)}</h1>
+      <p>${withName(words.signedInThere, other.name)}</p>
+      <button onClick=${() => answer(true)}>${words.thatIsMe}</button>
+      <button onClick=${() => answer(false)}>${words.somebodyElse}</button>
     </main>`;
 }
 

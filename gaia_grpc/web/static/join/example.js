@@ -68,6 +68,7 @@ export function exampleLink(ticket) {
         tell = listener;
         return () => {};
       },
+      counters: { rejected: 0, dropped: 0 },
       help: () => true,
       flush: async () => true,
       close: async () => true,

@@ -21,11 +21,23 @@ import { start } from "../start.js";
 import { linkTo, pause } from "./calls.js";
 import { Desk, LEAVE_MS } from "./desk.js";
 import { inMemory, inTab, onDevice } from "./device.js";
-import { Entry, EntryScreen } from "./entry.js";
+import { DoubtScreen, Entry, EntryScreen } from "./entry.js";
 import { exampleLink } from "./example.js";
 import { Unsent } from "./question.js";
 import { followRename } from "./rename.js";
-import { forget, holderOf, keep, leaving, notesOf, repair, retire, seats, tidy } from "./seats.js";
+import {
+  decide,
+  forget,
+  holderOf,
+  inDoubt,
+  keep,
+  leaving,
+  notesOf,
+  repair,
+  retire,
+  seats,
+  tidy,
+} from "./seats.js";
 import { draw, html, show, words, wordsLoaded } from "./view.js";
 import { WorkScreen } from "./work.js";
 
@@ -121,7 +133,18 @@ function sit(seat, openedBy) {
     inTab.set("scan", undefined);
     enter("");
   };
-  show(() => html`<${WorkScreen} desk=${own} seat=${seat} leave=${leave} other=${other} />`);
+  show(() => {
+    const doubted = inDoubt(seat);
+    if (!doubted)
+      return html`<${WorkScreen} desk=${own} seat=${seat} leave=${leave} other=${other} />`;
+    /** @param {boolean} isHers */
+    const answer = (isHers) => {
+      decide(seat, doubted, isHers);
+      seeOff();
+      draw();
+    };
+    return html`<${DoubtScreen} seat=${seat} other=${doubted} answer=${answer} />`;
+  });
   void own.follow().then((reason) => reason && end());
 }
 

@@ -1,4 +1,5 @@
 // The names that this device holds, or has held. It is one child's: another name ends all of hers.
+// A like name in another class may be another child's, so it opens only if she says that it is hers.
 // Only the typed text of a personal link stays, since siblings share devices. Nothing but that link opens it.
 
 import { onDevice } from "./device.js";
@@ -18,6 +19,8 @@ import { Drafts } from "./drafts.js";
  * @property {number} endMs
  * @property {boolean} [isOver] The hold has ended early.
  * @property {boolean} [needsCode] She has gone on to another class's lesson, or a code asks who is there.
+ * @property {string} [owner] The same for the names that a child has called hers; else its holder.
+ * @property {string} [askedOf] The holder who is yet to say whether it is hers.
  * @property {string} [notes] The name of its notes, if they are from an earlier hold.
  */
 
@@ -50,9 +53,17 @@ export const seats = () => all().filter((each) => isHeld(each) && !each.needsCod
 export const seatIn = (classKey) =>
   all().find((each) => each.classKey === classKey && !each.isParked);
 
-/** In two classes a child has two ids, and may be "Anna" and "Anna Be.". @param {Seat} one @param {Seat} other */
-function isOneChild(one, other) {
+/** @param {Seat} seat */
+const ownerOf = (seat) => seat.owner ?? holderOf(seat.pass);
+
+/**
+ * In two classes a child has two ids, and may be "Anna" and "Anna Be.". This decides only what is deleted.
+ * @param {Seat} one
+ * @param {Seat} other
+ */
+function mayBeOneChild(one, other) {
   if (one.classKey === other.classKey) return holderOf(one.pass) === holderOf(other.pass);
+  if (ownerOf(one) === ownerOf(other)) return true;
   if (one.child && other.child) return one.child === other.child;
   const [short, long] = [one, other].map((each) => `${each.name.toLowerCase()} `).sort();
   return Boolean(short && long?.startsWith(short));
@@ -60,30 +71,47 @@ function isOneChild(one, other) {
 
 /** Makes the device that of a child who has picked her name. Returns her seat. @param {Seat} picked */
 export function settle(picked) {
-  const parked = all().filter(
-    (each) => each.isLink && !isOneChild(each, picked) && hasUnsentText(each),
-  );
-  const own = all().find(
-    (each) => picked.isLink && each.isParked && holderOf(each.pass) === holderOf(picked.pass),
-  );
-  drop(
-    (each) => !each.isParked && !isOneChild(each, picked),
-    parked.filter((each) => !each.isParked).map(park),
-  );
+  const known = all().filter((each) => holderOf(each.pass) === holderOf(picked.pass));
+  const own = known.find((each) => picked.isLink && each.isParked);
+  const child = { ...picked, owner: known.find((each) => !each.isParked)?.owner };
+  sendAway((each) => !mayBeOneChild(each, child));
   const earlier = own ?? seatIn(picked.classKey);
-  const seat = { ...picked, notes: notesName(earlier ?? picked) };
+  const seat = {
+    ...child,
+    needsCode: false,
+    askedOf: undefined,
+    notes: notesName(earlier ?? picked),
+  };
   const others = all().filter((each) =>
     each.isParked ? each.pass !== own?.pass : each.classKey !== seat.classKey,
   );
-  // "Mia" may be another child than "Mia Kurz", so her class does not open at a tap.
-  /** @param {Seat} each */
-  const isSame = (each) => (each.child ?? each.name) === (seat.child ?? seat.name);
-  /** @param {Seat} each */
-  const needsCode = (each) => each.needsCode || !each.week || !isSame(each);
-  save([seat, ...others.map((each) => ({ ...each, needsCode: needsCode(each) }))]);
+  save([seat, ...others.map((each) => beside(seat, each))]);
   if (earlier && earlier.pass !== seat.pass) new Drafts(notesOf(seat)).hide();
   for (const name of ["reading", "helpMs"]) notesOf(seat).set(name, undefined);
   return seat;
+}
+
+/** Returns a name in another class as it stays after `seat` was picked. @param {Seat} seat @param {Seat} other */
+function beside(seat, other) {
+  const couldOpen = other.week && (!other.needsCode || Boolean(other.askedOf));
+  if (ownerOf(other) === ownerOf(seat))
+    return { ...other, needsCode: !couldOpen, askedOf: undefined };
+  // Homework has no code, so she could not get back to it without the question.
+  const isAsked = couldOpen && (other.child ?? other.name) === (seat.child ?? seat.name);
+  return { ...other, needsCode: true, askedOf: isAsked ? holderOf(seat.pass) : undefined };
+}
+
+/** Returns a name in another class that may be hers. @param {Seat} seat */
+export const inDoubt = (seat) =>
+  all().find((each) => each.askedOf === holderOf(seat.pass) && isHeld(each));
+
+/** Takes her word on such a name. @param {Seat} seat @param {Seat} other @param {boolean} isHers */
+export function decide(seat, other, isHers) {
+  /** @param {Seat} each */
+  const isMeant = (each) => ownerOf(each) === ownerOf(other);
+  if (!isHers) return sendAway(isMeant);
+  const owner = ownerOf(seat);
+  save(all().map((each) => (isMeant(each) ? beside(seat, { ...each, owner }) : each)));
 }
 
 /** @param {Seat} seat */
@@ -111,14 +139,22 @@ export function retire(seat) {
  */
 export function repair(seat) {
   const old = seatIn(seat.classKey);
-  if (old?.isOver && old.pass !== seat.pass && isOneChild(old, seat) && old.endMs < seat.endMs)
+  if (old?.isOver && old.pass !== seat.pass && mayBeOneChild(old, seat) && old.endMs < seat.endMs)
     save([seat, ...all().filter((each) => each.pass !== old.pass)]);
 }
 
 /** Removes a child who has signed out, in all her classes. @param {Seat} seat */
 export function forget(seat) {
   save(all().filter((each) => each.pass !== seat.pass));
-  drop((each) => isOneChild(each, seat));
+  drop((each) => mayBeOneChild(each, seat));
+}
+
+/** Ends the names of another child. @param {(seat: Seat) => boolean} isOthers */
+function sendAway(isOthers) {
+  /** @param {Seat} each */
+  const goes = (each) => !each.isParked && isOthers(each);
+  const parked = all().filter((each) => goes(each) && each.isLink && hasUnsentText(each));
+  drop(goes, parked.map(park));
 }
 
 /** @param {Seat} seat @returns {Seat} */

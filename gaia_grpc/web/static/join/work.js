@@ -100,7 +100,7 @@ function Help({ desk }) {
     ? html`<b>${sign("hand")} ${words.helpAsked}</b><br />${words.helpPrivate}`
     : html`<b>${sign("sending")} ${words.helpSending}</b>`;
   return html`
-    <p role="status">${desk.hasAskedForHelp && asked}</p>
+    <p role="status">${desk.hasAskedForHelp ? asked : desk.isHelpLost && html`<b>${words.helpLost}</b>`}</p>
     ${!desk.hasAskedForHelp && html`<button onClick=${() => desk.askForHelp()}>${sign("hand")} ${words.needHelp}</button>`}`;
 }
 

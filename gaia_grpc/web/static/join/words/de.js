@@ -21,6 +21,10 @@ const words = {
   pickName: "Wähle deinen Namen",
   iAm: (name) => `Ich bin ${name}`,
   notYou: (name) => `Nicht ${name}?`,
+  alsoIn: (title) => `Bist du auch in ${title}?`,
+  signedInThere: (name) => `Auf diesem Gerät ist dort jemand mit dem Namen ${name} angemeldet.`,
+  thatIsMe: "Ja, das bin ich",
+  somebodyElse: "Nein, das ist jemand anderes",
   leaving:
     "Wenn du dich abmeldest, ist der Name wieder frei, und dieses Gerät vergisst deine Arbeit. Was abgegeben wurde, bleibt bei der Lehrkraft. Zum Zurückkommen brauchst du einen Code.",
   signOut: "Abmelden",
@@ -64,16 +68,16 @@ const words = {
   },
 
   textWaits:
-    "Ein Text von dir wurde nicht abgegeben. Er bleibt hier gespeichert, bis du dich neu anmeldest, wenn sich hier vorher niemand anderes anmeldet.",
+    "Eine Antwort von dir wurde nicht abgegeben. Sie bleibt hier gespeichert, bis du dich neu anmeldest, wenn sich hier vorher niemand anderes anmeldet.",
   earlier:
     "Du hast eine frühere Antwort, die auf diesem Gerät verborgen ist. Bitte deine Lehrkraft, sie zu zeigen.",
   notHandedIn: "Nicht abgegeben.",
   notOpen: "Diese Frage ist nicht mehr offen.",
-  onlyHere: "Dein Text ist auf diesem Gerät gespeichert. Deine Lehrkraft sieht ihn nicht.",
+  onlyHere: "Deine Antwort ist auf diesem Gerät gespeichert. Deine Lehrkraft sieht sie nicht.",
   handInAgain: "Diese Antwort wurde nicht abgegeben. Du kannst sie jetzt abgeben.",
   keepForLater: "Beiseitelegen",
   keptTexts: (count) => `Nicht abgegeben (${count})`,
-  discard: "Diesen Text löschen",
+  discard: "Diese Antwort löschen",
 
   earlierWork: "Deine früheren Antworten",
   olderSets: (count) =>
@@ -132,6 +136,7 @@ const words = {
 
   needHelp: "Ich brauche Hilfe",
   helpSending: "Deine Bitte um Hilfe ist unterwegs.",
+  helpLost: "Deine Bitte um Hilfe ist nicht angekommen. Frag noch einmal, oder melde dich.",
   helpAsked: "Du hast um Hilfe gebeten.",
   helpPrivate: "Das sehen nur deine Lehrkräfte.",
 

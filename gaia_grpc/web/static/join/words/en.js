@@ -23,6 +23,12 @@ const words = {
   iAm: (name) => `I am ${name}`,
   /** @param {string} name */
   notYou: (name) => `Not ${name}?`,
+  /** @param {string} title */
+  alsoIn: (title) => `Are you also in ${title}?`,
+  /** @param {string} name */
+  signedInThere: (name) => `Somebody called ${name} is signed in to that class on this device.`,
+  thatIsMe: "Yes, that is me",
+  somebodyElse: "No, that is somebody else",
   leaving:
     "If you sign out, the name is free again, and this device forgets your work. What was handed in stays with the teacher. To come back you need a code.",
   signOut: "Sign out",
@@ -62,17 +68,17 @@ const words = {
   },
 
   textWaits:
-    "Some of your text was not handed in. It is saved here until you join again, unless somebody else joins here first.",
+    "One of your answers was not handed in. It is saved here until you join again, unless somebody else joins here first.",
   earlier:
     "You have an earlier answer, which is hidden on this device. Ask your teacher to show it.",
   notHandedIn: "Not handed in.",
   notOpen: "This question is no longer open.",
-  onlyHere: "Your text is saved on this device. Your teacher can’t see it.",
+  onlyHere: "Your answer is saved on this device. Your teacher can’t see it.",
   handInAgain: "This answer was not handed in. You can hand it in now.",
   keepForLater: "Put it aside",
   /** @param {number} count */
   keptTexts: (count) => `Not handed in (${count})`,
-  discard: "Delete this text",
+  discard: "Delete this answer",
 
   earlierWork: "Your earlier work",
   /** @param {number} count */
@@ -82,7 +88,7 @@ const words = {
       : `${count} older sets are not listed. Ask your teacher about them.`,
   closed: "These questions are closed. Your marks appear here.",
   noneOpen: "No questions are open now.",
-  textBelow: "Text that you did not hand in is saved below.",
+  textBelow: "What you did not hand in is saved below.",
   notAnswered: "No answer.",
   /** @param {string} verdict */
   otherTry: (verdict) => `Another try (${verdict.toLowerCase()}):`,
@@ -133,6 +139,7 @@ const words = {
 
   needHelp: "I need help",
   helpSending: "Your request for help is on its way.",
+  helpLost: "Your request for help did not arrive. Ask again, or raise your hand.",
   helpAsked: "You asked for help.",
   helpPrivate: "Only your teachers see this.",
 

@@ -20,6 +20,11 @@ const words = {
   pickName: "Elige tu nombre",
   iAm: (name) => `Soy ${name}`,
   notYou: (name) => `¿No eres ${name}?`,
+  alsoIn: (title) => `¿También estás en ${title}?`,
+  signedInThere: (name) =>
+    `Alguien que se llama ${name} ha entrado en esa clase en este dispositivo.`,
+  thatIsMe: "Sí, soy yo",
+  somebodyElse: "No, es otra persona",
   leaving:
     "Si sales, el nombre queda libre y este dispositivo olvida tu trabajo. Lo entregado se queda con tu profe. Para volver necesitas un código.",
   signOut: "Salir",
@@ -62,16 +67,16 @@ const words = {
   },
 
   textWaits:
-    "Tienes texto sin entregar. Se guarda aquí hasta que vuelvas a entrar, salvo que otra persona entre antes aquí.",
+    "Tienes una respuesta sin entregar. Se guarda aquí hasta que vuelvas a entrar, salvo que otra persona entre antes aquí.",
   earlier:
     "Tienes una respuesta anterior, oculta en este dispositivo. Pide a tu profe que la muestre.",
   notHandedIn: "Sin entregar.",
   notOpen: "Esta pregunta ya no está abierta.",
-  onlyHere: "Tu texto está guardado en este dispositivo. Tu profe no lo ve.",
+  onlyHere: "Tu respuesta está guardada en este dispositivo. Tu profe no la ve.",
   handInAgain: "Esta respuesta no se entregó. Puedes entregarla ahora.",
   keepForLater: "Dejar a un lado",
   keptTexts: (count) => `Sin entregar (${count})`,
-  discard: "Borrar este texto",
+  discard: "Borrar esta respuesta",
 
   earlierWork: "Tu trabajo anterior",
   olderSets: (count) =>
@@ -80,7 +85,7 @@ const words = {
       : `Hay ${count} trabajos más antiguos que no aparecen. Pregunta a tu profe.`,
   closed: "Estas preguntas están cerradas. Las correcciones aparecen aquí.",
   noneOpen: "Ahora no hay preguntas abiertas.",
-  textBelow: "El texto que no entregaste está guardado abajo.",
+  textBelow: "Lo que no entregaste está guardado abajo.",
   notAnswered: "Sin respuesta.",
   otherTry: (verdict) => `Otro intento (${verdict.toLowerCase()}):`,
   back: "Volver",
@@ -129,6 +134,7 @@ const words = {
 
   needHelp: "Necesito ayuda",
   helpSending: "Tu petición de ayuda está en camino.",
+  helpLost: "Tu petición de ayuda no ha llegado. Pídela otra vez o levanta la mano.",
   helpAsked: "Has pedido ayuda.",
   helpPrivate: "Solo lo ven tus profes.",
 
