@@ -118,6 +118,7 @@ export function Page({ parts: [classroomId, openId], socket, state, go }) {
         mayName=${Boolean(work?.join.ownClasses && work.classroom)} />
     </header>
     <${Notice} lostAt=${lostAt} savedAt=${state.value.writableAt} silence=${silence} />
+    ${trouble.value && html`<${Trouble} />`}
     ${work?.join.ownClasses && html`<${MoveNames} key=${classroomId} socket=${socket} classroomId=${classroomId} found=${work} />`}
     ${work && html`<${Confirm} socket=${socket} classroomId=${classroomId} found=${work} look="offer do" />`}
     <main>
@@ -190,15 +191,22 @@ function Tabs({ classroomId, className }) {
   </nav>`;
 }
 
+// A note is sent when the teacher has walked off, and may fail during an outage that has a bar too.
+function Trouble() {
+  // The lesson's record is usually right even so: a colleague or a corrected mark may have ended it.
+  const text = trouble.value === words.alertHadEnded ? trouble.value : words.failed(trouble.value);
+  return html`<aside class="offer do">
+    <p role="alert"><mark>${text}</mark></p>
+    <button onClick=${() => (trouble.value = "")}>${common.close}</button>
+  </aside>`;
+}
+
 // One dark bar at a time, the most serious first.
 function Notice({ lostAt, savedAt, silence }) {
   const [title, text] =
     (room.value.classroom?.school_left && [words.schoolLeft, words.schoolLeftHelp]) ||
     (lostAt && [words.notLive(exactTimeOf(lostAt)), words.notLiveHelp]) ||
     (lostSince(savedAt) && [words.cantSave, words.cantSaveHelp]) ||
-    // The lesson's record is usually right even so: a colleague or a corrected mark may have ended it.
-    (trouble.value === words.alertHadEnded && [trouble.value]) ||
-    (trouble.value && [words.failed(trouble.value)]) ||
     (silence && [words.silent(silence.ids.size, timeOf(wallOf(silence.at))), words.silentHelp]) ||
     (isMuted.value && [words.muted]) ||
     [];
