@@ -12,12 +12,13 @@ import sys
 from contextlib import contextmanager
 from pathlib import Path
 
+import segno
 from playwright.async_api import async_playwright, expect
 
 from tests.cli.test_up import READY, up
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import find_chromium, launch
-from tests.web.join.room import join_in
+from tests.web.join.room import pick
 
 TEACHER, TABLET = "192.168.77.1", "192.168.77.2"
 OPEN_PORTS = f"""
@@ -25,6 +26,10 @@ import socket
 ports = [*range(8_000, 8_100), *range(9_000, 9_010), *range(50_000, 50_300)]
 print([port for port in ports if not socket.socket().connect_ex(({TEACHER!r}, port))])
 """
+SCAN_OF = """async (code) => {
+    const [headers, body] = [{ "Content-Type": "application/json" }, JSON.stringify({ code })];
+    return (await (await fetch("/join/names", { method: "POST", headers, body })).json()).scan;
+}"""
 TRY_TOKEN = """async (token) => {
     const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
     headers["X-Forwarded-For"] = "127.0.0.1";
@@ -65,6 +70,14 @@ async def press(page, *names):
         await either.first.click()
 
 
+async def check_qr(page, link):
+    drawn = await page.locator(".qr path").get_attribute("d")
+    runs = [map(int, each) for each in re.findall(r"M(\d+) (\d+)h(\d+)", drawn)]
+    dark = {(at, y) for x, y, length in runs for at in range(x, x + length)}
+    rows = segno.make_qr(link, error="m").matrix
+    assert dark == {(x, y) for y, row in enumerate(rows) for x, each in enumerate(row) if each}
+
+
 async def hold_lesson(folder, there, printed):
     [(origin, teacher)] = re.findall(r"^teachers  (\S+)/#(\S+)$", printed, re.M)
     [operator] = re.findall(r"^operators  http://127.0.0.1:8080/cluster#(\S+)$", printed, re.M)
@@ -91,11 +104,17 @@ async def hold_lesson(folder, there, printed):
         await press(kim, "Preview", "Add the questions", "Open for students", "Let students join")
         code = await kim.locator(".code").inner_text()
         await expect(kim.locator(".address")).to_contain_text(f"{TEACHER}:8080/join")
+        link = f"{origin}/join#{await kim.evaluate(SCAN_OF, code)}"
+        await check_qr(kim, link)
+        # The tablets could not use the address at which the teacher's own machine has the pages.
+        await kim.goto(f"{kim.url.replace(TEACHER, '127.0.0.1')}#{teacher}")
+        await check_qr(kim, link)
+        await kim.go_back()
         await press(kim, "Answers by name")
 
-        await page.goto(f"{origin}/join")
+        await page.goto(link)
         assert not await page.evaluate("isSecureContext")
-        await join_in(page, code, "Child7")
+        await pick(page, "Child7")
         await page.get_by_role("textbox").fill("56")
         await page.keyboard.press("Enter")
         await expect(kim.locator("tbody tr", has_text="Child7")).to_contain_text(
