@@ -23,13 +23,6 @@ import { judge, readPeers, Verdict } from "./verdict.js";
 const LOST_MS = 10000; // shorter breaks are no news
 const ELECTION_MS = 3000;
 
-/** After an action, another button may take the place of the one that was clicked. */
-function ignoreSecondClick(event) {
-  if (event.detail < 2 || !event.target.closest("button")) return;
-  event.stopPropagation();
-  event.preventDefault();
-}
-
 export function Page({ parts: [table, taskId], socket, state, go }) {
   useSubscription(() => followCluster(socket), []);
   useEffect(() => void document.querySelector(".bar [aria-current]")?.scrollIntoView({ block: "nearest", inline: "nearest" }), [table]);
@@ -47,7 +40,7 @@ export function Page({ parts: [table, taskId], socket, state, go }) {
   const inside = taskId
     ? html`<${Task} key=${taskId} socket=${socket} taskId=${taskId} />`
     : html`<${entryOf(TABLES, table) ?? TABLES.tasks} socket=${socket} go=${go} search=${location.search} />`;
-  return html`<div class="ops" onClickCapture=${ignoreSecondClick}>
+  return html`<div class="ops">
     <header class="bar">
       <nav aria-label=${words.title}>
         ${Object.entries(words.pages).map(

@@ -18,9 +18,7 @@ export function Confirm({ socket, found, classroomId, look }) {
     .sort((a, b) => byName(nameOf(a.studentId), nameOf(b.studentId)));
   if (!waiting.length) return null;
   /** @param {Member[]} members */
-  const confirm = (members) => (/** @type {MouseEvent} */ event) =>
-    // The next name moves under the pointer, where a double click would hit it.
-    event.detail < 2 && action.act("confirm_names", { members });
+  const confirm = (members) => () => action.act("confirm_names", { members });
   return html`<section class=${`confirm ${look}`} aria-label=${words.newDevices(waiting.length)}>
     <p><b><mark>${words.newDevices(waiting.length)}</mark></b> ${words.confirmHelp}
       ${action.refusal && html` <strong role="alert">${explain(action.refusal)}</strong>`}</p>
