@@ -14,7 +14,7 @@ from tests.web.browser import visit
 from tests.web.join.room import join_in
 from tests.web.join.test_page import REFUSALS, hand_in
 from tests.web.sets.ice import QUESTIONS, SETTINGS, make_room
-from tests.web.sets.test_lesson_pages import PHONE, phone, press, school  # noqa: F401
+from tests.web.sets.test_lesson_pages import PHONE, cells, phone, press, school  # noqa: F401
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
@@ -142,6 +142,16 @@ async def test_the_projector_stays_at_the_question_of_the_devices_after_a_reload
         for button in ("Answers by name", "Let students join"):
             await press(page, button)
         await expect(page.locator(".code")).to_be_visible()
+
+
+async def test_a_choice_that_is_not_handed_in_is_called_no_text(school):
+    room = await make_room(school.client, "choice", NAMES, QUESTIONS[:1])
+    code, grid = await open_code(room), f"/sets/{room.classroom_id}/{room.set_id}"
+    async with phone(school, code, "Ben") as ben, school.teach(grid, "choice") as kim:
+        await ben.get_by_role("radio", name="Ice").check()
+        await expect(cells(kim.page, "Ben")).to_have_text(["choosing…"])
+        await school.client.sets.lead(room.classroom_id, room.set_id, paused=True)
+        await expect(ben.locator(".unsent")).to_contain_text("Your answer is saved")
 
 
 async def test_a_phone_shows_a_long_name_of_the_summary_whole(school):

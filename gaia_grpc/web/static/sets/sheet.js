@@ -127,14 +127,14 @@ function Row({ set, questions, tries, standingOf, asking, openId, id, most, plac
     ${questions.map(
       (each, at) =>
         places.includes(at) &&
-        html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${isExpired} isWriting=${standing?.writing.includes(each.questionId)} />`,
+        html`<${Cell} key=${each.questionId} width=${widthOf(each)} tries=${own[at]} isExpired=${isExpired} unsent=${standing?.writing.includes(each.questionId) && (each.kind === CHOICE ? words.choosing : words.writing)} />`,
     )}
   </tr>`;
 }
 
-/** @param {{ width: string, tries?: Tries, isExpired?: boolean, isWriting?: boolean }} props */
-function Cell({ width, tries, isExpired, isWriting }) {
-  if (!tries && isWriting) return html`<td><i>${words.writing}</i></td>`;
+/** @param {{ width: string, tries?: Tries, isExpired?: boolean, unsent?: string }} props */
+function Cell({ width, tries, isExpired, unsent }) {
+  if (!tries && unsent) return html`<td><i>${unsent}</i></td>`;
   if (!tries)
     return html`<td>${isExpired ? words.outcomes.deleted : html`<span aria-hidden="true">–</span><span class="unseen">${words.noAnswer}</span>`}</td>`;
   const counted = countedTry(tries);
