@@ -67,6 +67,17 @@ def test_an_unknown_key_is_refused_only_beside_a_missing_field(kind, hint_of, js
     assert "5b" in repr(read(hint, json_of({"room": "5b"})))
 
 
+@pytest.mark.parametrize(
+    "kind",
+    [
+        create_model("Job", room=(str, ...), cache=(Any, Field(None, exclude=True))),
+        dataclasses.make_dataclass("Job", [("room", str), ("seed", dataclasses.InitVar[int], 0)]),
+    ],
+)
+def test_a_field_may_be_removed_beside_one_that_is_never_sent(kind):
+    assert read(kind, {"room": "5b", "removed": 1}).room == "5b"
+
+
 def test_an_unknown_key_is_also_found_in_a_set():
     with pytest.raises(UndecodableError, match="none for dry_run"):
         read(frozenset[PlainCleanup], [{"room": "5a"}, {"room": "5b", "dryRun": True}])

@@ -12,9 +12,10 @@ from enum import Enum
 from fractions import Fraction
 from http import HTTPStatus
 from ipaddress import IPv4Address
-from pathlib import Path
+from pathlib import Path, PurePath
 from typing import Annotated, Any, Generic, NamedTuple, TypeVar
 from unittest import mock
+from uuid import UUID
 from zoneinfo import ZoneInfo
 
 import pydantic
@@ -43,6 +44,12 @@ class Detailed(Approved):
 
 class Page(BaseModel, Generic[T]):
     items: list[T]
+
+
+@dataclasses.dataclass
+class Box(Generic[T]):
+    item: T
+    notes: Any = None
 
 
 class Color(Enum):
@@ -167,6 +174,8 @@ EVERY_WAY = pytest.mark.parametrize("way", [as_argument, as_result, as_step])
         (*model(SecretStr, field="hidden"), "Model.field changes; send its `get_secret_value"),
         (*model(str, Field("", exclude=True), field="hidden"), "Model.field changes.*`exclude`"),
         (*model(str | None, Field(None, exclude=True), field="hidden"), "Model.field.*`exclude`"),
+        (*model(dict, Field({}, exclude=True), field={"hidden": 1}), "Model.field.*`exclude`"),
+        (*model(set, Field(set(), exclude=True), field={"hidden"}), "Model.field.*`exclude`"),
         (*model(str, Field("", serialization_alias="f"), field="hidden"), "field.*alias"),
         (dict[str, SecretStr], {"hidden": SecretStr("hidden")}, "get_secret_value"),
         (dict[str, Any], {"a": {SecretStr("hidden")}}, "get_secret_value"),
@@ -296,6 +305,9 @@ def test_a_step_keeps_what_an_argument_loses(hint, value, named):
         (list[Approved] | list[Rejected], [REJECTED]),
         (dict[str, Review], {"a": Review(REJECTED)}),
         (Page[Approved | Rejected], Page(items=[REJECTED])),
+        (Page[str] | Page[date], Page[date](items=[DAY])),
+        (list[Box[str] | Box[date]], [Box(DAY)]),
+        (Box[str | date], Box(DAY)),
         (str | date, DAY),
         (dict[int | str, int], {1: 1}),
         (list[int] | set[int], {1}),
@@ -329,6 +341,35 @@ def test_a_step_keeps_the_class_of_each_model(hint, value):
     codec = step_codec(hint)
     assert send(lambda *_: codec.load(codec.store(value)), hint, value) == (value, [])
     assert repr(as_step(hint, value)) == repr(value)
+
+
+def test_a_generic_member_of_a_union_is_accepted_if_its_items_stay_the_same():
+    assert as_argument(Page[str] | Page[date], Page[date](items=[])).items == []
+    assert as_argument(Box[str] | Box[date], Box("a", notes=DAY)) == Box("a", str(DAY))
+
+
+@pytest.mark.parametrize("hint", [Turn, Box[Turn], Page[Turn]])
+def test_a_result_may_have_more_keys_than_a_typed_dict_in_a_generic_class(hint):
+    def value(**more):
+        turn = {"role": "", "content": "", **more}
+        return {Turn: turn, Box[Turn]: Box(turn)}.get(hint) or hint.model_construct(items=[turn])
+
+    assert as_result(hint, value(more=1)) == value()
+
+
+@EVERY_WAY
+@pytest.mark.parametrize(
+    ("hint", "value"),
+    [
+        (UUID, type("DriverUUID", (UUID,), {})(int=5)),
+        (datetime, type("FrozenTime", (datetime,), {})(2027, 1, 2)),
+        (PurePath, Path("a")),
+        (pydantic.AnyUrl, pydantic.HttpUrl("http://localhost/")),
+    ],
+)
+def test_a_subclass_of_a_simple_value_arrives_as_that_value(way, hint, value):
+    received, warnings = send(way, hint, value)
+    assert (str(received), warnings) == (str(value), [])
 
 
 def test_a_model_does_not_arrive_as_another_one_inside_a_generic_model():

@@ -8,7 +8,7 @@ from dataclasses import is_dataclass
 from functools import lru_cache, partial
 from itertools import permutations
 from types import FunctionType, SimpleNamespace, UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints
 
 from pydantic import BaseModel, ImportString
 
@@ -62,6 +62,15 @@ def has_generic_model(hint: Any) -> bool:
     return any(without_parameters(each) is not each for each in classes_in(hint))
 
 
+def has_type_variable(hint: Any) -> bool:
+    return any(isinstance(each, TypeVar) for each in _parts(hint))
+
+
+def has_typed_dict(hint: Any) -> bool:
+    # `typing.is_typeddict` does not know the class of `typing_extensions`.
+    return any(hasattr(each, "__required_keys__") for each in classes_in(hint))
+
+
 def are_different_members(hint: Any, sent: type, received: type) -> bool:
     """Whether the classes belong to different members of a union in the annotation."""
     only_sent = set(sent.__mro__) - set(received.__mro__) or {sent}
@@ -105,6 +114,8 @@ def _direct_parts(hint: Any) -> list[Any]:
         return [type(each) for each in arguments]
     if isinstance(origin, type) and issubclass(origin, dict | tuple):  # TypedDict, NamedTuple
         return [*arguments, *field_annotations(origin).values()]
+    if isinstance(origin, type) and issubclass(origin, BaseModel):
+        return list(origin.__pydantic_generic_metadata__["args"]) if origin is not BaseModel else []
     for name in ("__value__", "__supertype__"):  # a type alias, a NewType
         if hasattr(origin, name):
             return [*arguments, getattr(origin, name)]

@@ -6,22 +6,29 @@ import dataclasses
 import math
 from collections import deque
 from collections.abc import Collection, Iterator, Mapping, Set
-from datetime import datetime, time
+from datetime import date, datetime, time, timedelta
+from decimal import Decimal
 from enum import Enum
 from functools import lru_cache
+from pathlib import PurePath
 from typing import Any, NamedTuple
+from uuid import UUID
 
-from pydantic import BaseModel, RootModel
+from pydantic import AnyUrl, BaseModel, RootModel
 
 from gaia_grpc.client._typed.values._annotations import (
     are_different_members,
     field_annotations,
     field_names,
+    has_type_variable,
+    has_typed_dict,
 )
 from gaia_grpc.client._typed.values._classes import without_parameters
 
 SCALARS = frozenset({str, int, float, bool, bytes, type(None)})
 _BUILT_IN = SCALARS | {dict, list, tuple, set, frozenset, deque}
+_SIMPLE = (date, time, timedelta, Decimal, UUID, PurePath, AnyUrl)
+"""Database drivers and test clocks return their own subclasses of these, with the same value."""
 _MISSING = object()
 
 SEND_SECRET = "send its `get_secret_value()`, or a name by which the receiver finds the secret"
@@ -75,6 +82,8 @@ class Changes:
         self.has_set = False
         self.has_iterator = False
         self._hint = hint
+        self._outer_fields: list[_Field] = []
+        """The fields that hold the models and dataclasses around the part that is compared."""
         self._is_private = False
         self._class_changes: set[tuple[_Field, type, type]] = set()
         self._compare(sent, received, _WHOLE_VALUE)
@@ -105,15 +114,21 @@ class Changes:
             return
 
         if (fields := _dataclass_fields(sent.__class__)) is not None:
+            self._outer_fields.append(field)
             self._compare_dataclasses(sent, received, fields)
+            self._outer_fields.pop()
         elif isinstance(sent, BaseModel):
+            self._outer_fields.append(field)
             self._compare_models(sent, received)
+            self._outer_fields.pop()
         elif isinstance(sent, list | tuple | deque):
             self._compare_items(sent, received, field)
         elif isinstance(sent, Mapping):
             self._compare_dicts(sent, received, field)
         elif isinstance(sent, Set):
             self.has_set = True
+            if len(sent) > len(received):
+                self._note(self.wrong, f"{field} changes its length", KEEP_FIELD)
             self._compare_items(sent, _in_order_of(sent, received), field)
         elif not _is_equal(sent, received):
             self._note(self.wrong, f"{field} changes", _remedy(sent))
@@ -132,16 +147,23 @@ class Changes:
             self._class_changes.add((field, old, new))
             self.losses.add(loss := f"in {field}, {old.__name__} arrives as {new.__name__}")
             self.has_other_model |= isinstance(sent, BaseModel)
-            hint = field_annotations(field.owner).get(field.name) if field.owner else self._hint
             if received is None:
                 self._note(self.wrong, loss, _remedy(sent))
-            elif are_different_members(hint, old, new):
+            elif any(are_different_members(each, old, new) for each in self._hints(field)):
                 self.wrong_member = loss
-            elif new not in _BUILT_IN:
+            elif new not in _BUILT_IN and not (is_base and issubclass(new, _SIMPLE)):
                 self._note(self.dropped if is_base else self.wrong, loss, DECLARE)
             elif not is_base:
                 self._doubt(loss)
         return is_base
+
+    def _hints(self, field: _Field) -> Iterator[Any]:
+        """Yields the field's annotation, and the outer ones that fill its type variables."""
+        for owner, name in (field, *reversed(self._outer_fields)):
+            yield field_annotations(owner).get(name) if owner else self._hint
+            declared = owner and field_annotations(without_parameters(owner)).get(name)
+            if not has_type_variable(declared):
+                return
 
     def _compare_with_json(self, sent: Any, received: Any, field: _Field) -> None:
         """An object may arrive as its JSON, but that must not hide a wrong value."""
@@ -199,6 +221,8 @@ class Changes:
         self.has_ordered_dict |= len(sent) > 1
         if len(sent) < len(received):
             self._doubt(f"{field} gets more keys")
+        elif len(sent) > len(received) and not self._may_drop_keys(field):
+            self._note(self.wrong, f"{field} changes its length", KEEP_FIELD)
         keys = list(received)
         if list(sent) != keys:
             if sent.keys() == received.keys():  # a TypedDict gets the order of its class
@@ -209,6 +233,12 @@ class Changes:
         self._compare_items(
             list(sent.values()), [received.get(key, _MISSING) for key in keys], field
         )
+
+    def _may_drop_keys(self, field: _Field) -> bool:
+        """A `TypedDict` declares only some keys, and an unresolved annotation may be one."""
+        hint = next(self._hints(field))
+        is_unresolved = hint is None or isinstance(hint, str) or has_type_variable(hint)
+        return is_unresolved or has_typed_dict(hint)
 
 
 class ExplicitChanges(Changes):
@@ -257,6 +287,8 @@ def _has_zone(value: Any) -> bool:
 def _is_equal(sent: Any, received: Any) -> bool:
     if all(isinstance(each, datetime) and each.tzinfo for each in (sent, received)):
         return not sent - received  # `==` is false in the hour that clocks repeat
+    if isinstance(sent, AnyUrl) and isinstance(received, AnyUrl):
+        return str(sent) == str(received)  # `==` also compares their classes
     kind = type(sent)
     has_comparison = any("__eq__" in vars(each) or each is Enum for each in kind.__mro__[:-1])
     if kind is type(received) and not has_comparison:

@@ -126,7 +126,8 @@ class Shapes:
             if _may_have_object(each):
                 shape.nested.update(dict.fromkeys(keys, name))
             if each["schema"]["type"] == "default" or not each.get("required", True):
-                if each.get("init", True):
+                is_never_sent = each.get("serialization_exclude") or each.get("init_only")
+                if each.get("init", True) and not is_never_sent:
                     shape.optional.add(name)
                 for key in keys:
                     self._defaults.setdefault(key, set()).add(_default_member(key, each["schema"]))
