@@ -3,8 +3,9 @@
 import dataclasses
 import json
 import sys
+from collections import Counter, OrderedDict
 from collections.abc import Iterable, Sequence
-from typing import Annotated, Any, Literal, NotRequired
+from typing import Annotated, Any, Literal, NamedTuple, NotRequired
 from uuid import UUID, uuid4
 
 import pydantic
@@ -198,6 +199,17 @@ def set_fields(value):
 def test_a_partial_update_stays_partial(way, hint, value):
     received, warnings = send(way, hint, value)
     assert (received, set_fields(received), warnings) == (value, set_fields(value), [])
+
+
+class Seat(NamedTuple):
+    row: int
+
+
+@pytest.mark.parametrize("other", [Seat, OrderedDict[str, int], Counter[str]])
+def test_unset_fields_do_not_turn_a_model_into_another_member_of_its_union(other):
+    kind = create_model("Place", row=(int, ...), note=(str | None, None))
+    received = as_result(other | kind, kind(row=1))
+    assert (received, set_fields(received)) == (kind(row=1), {"row": 1})
 
 
 def test_other_readers_get_every_field_of_a_partial_update():

@@ -19,6 +19,9 @@ MAX_NAMED_FIELDS = 5
 _OBJECTS = ("model", "dataclass", "typed-dict")
 _CHILDREN = ("schema", "items_schema", "values_schema", "json_schema", "lax_schema", "steps",
              "choices", "fields", "arguments_schema")  # fmt: skip
+_ALSO_READ_OBJECTS = ("any", "dict", "ordered-dict", "frozendict", "counter", "named-tuple", "call",
+                      "function-plain")  # fmt: skip
+"""In a union, these compete with `_OBJECTS`. Older versions of pydantic call a named tuple."""
 _READ_BY_CODE = ("function-before", "function-wrap", "generator")
 
 
@@ -86,7 +89,7 @@ class Shapes:
         is_in_union |= kind == "union" or callable(schema.get("discriminator"))
         if schema.get("mode") == "left_to_right" or schema.get("on_error", "raise") != "raise":
             self.can_forbid = self._can_omit = False
-        if is_in_union and kind in ("dict", "any"):
+        if is_in_union and kind in _ALSO_READ_OBJECTS:
             self._in_unions[dict] = Shape("dict", is_checked=False)
         if kind == "definition-ref":
             children = [self._definitions[schema["schema_ref"]]]
