@@ -53,6 +53,7 @@ def test_no_expression_is_guessed_if_none_is_equivalent(cron, advice):
     [
         ("*/90 * * * *", "--every 90m"),
         ("5,0-59/061 * * * *", "--every 61m"),
+        ("*/90,5 * * * *", "--every 90m"),
         ("0 3/25 * * *", "--every 25h"),
         ("0 0 */32 * *", "--every 32d"),
         ("0 0 1 JAN-DEC/13 *", "month `JAN-DEC/13`"),
@@ -65,6 +66,13 @@ def test_a_step_beyond_its_field_is_refused(cron, advice):
 
 def test_a_step_as_long_as_its_field_is_accepted():
     assert not error_of("*/60 */24 */31 */12 */7")
+
+
+async def test_a_star_with_a_long_step_may_make_both_day_fields_count():
+    first_monday, day_ms = "0 0 */100,1-7 * MON", 86_400_000
+    assert not error_of(first_monday)
+    run = await plan_run(task_pb2.Schedule(cron=first_monday), 4 * day_ms)  # 5 January 1970
+    assert run.next_ms == 32 * day_ms
 
 
 async def test_a_stored_schedule_with_a_step_beyond_its_field_still_runs_each_hour():
