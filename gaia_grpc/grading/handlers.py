@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client import Client, Fail, Job, Pause, Retry
+from gaia_grpc.client._worker._hold import Hold
 from gaia_grpc.errors import DomainError, GaiaError, StaleClaimError
 from gaia_grpc.grading.embedded import EmbeddedGrader
 from gaia_grpc.grading.marks import Mark, Marked, Question
@@ -52,6 +53,12 @@ class ModelHandler:
         proposals = {}
         if not work.answers:  # the teacher was quicker
             job.use()
+        elif work.has_budget and not self.grader.is_priced:
+            job.use()
+            raise Hold(
+                f"its account has a budget, so the grader {self.grader.name} needs --price; write "
+                "0,0 for a free model"
+            )
         for answer in work.answers:  # at most one
             mark = await self._ask(job, work, answer.text)
             if mark is not None:

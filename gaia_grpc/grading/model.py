@@ -91,6 +91,8 @@ class ModelGrader:
 
     provider: Provider
     price: Price = Price()
+    is_priced: bool = True
+    """False if nobody has said what its calls cost, so that no budget could stop them."""
 
     @property
     def name(self) -> str:

@@ -196,7 +196,6 @@ async def test_a_signal_ends_a_worker_that_waits_for_its_name(cluster1):
         ("--max-tokens 9", "--max-tokens needs --model"),
         (f"--model openai:m {LOOPBACK} --key-file two-keys", "must hold the key and nothing else"),
         (f"--model anthropic:m {LOOPBACK}", "needs --price"),
-        (f"--model openai:m {LOOPBACK}", "needs --price"),
         (f"--model anthropic:m {LOOPBACK} --price 0,10,0,50", "is not like 1.00,5.00"),
         (f"--model anthropic:m {LOOPBACK} --price nan,-1", "is not like 1.00,5.00"),
     ],
@@ -242,6 +241,7 @@ def test_a_model_that_fails_the_example_does_not_start(refusal, cluster1, stand_
 @pytest.mark.parametrize(
     ("options", "note"),
     [
+        ("", "without --price this worker grades only for accounts that have no budget"),
         ("--price 0,0", ""),
         ("--price 1,5", "no budget caps this model's cost"),
         ("--price 1,5 --estimate 600,60,0", "a call can cost 0.02324, more than --estimate"),

@@ -12,6 +12,7 @@ import pytest
 from gaia.answer.v1 import answer_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.cli.workers import choices
 from gaia_grpc.cli.workers.running import Session, hire_graders
 from gaia_grpc.client import Usage
 from gaia_grpc.client._worker import _reports
@@ -213,6 +214,30 @@ async def test_a_task_that_is_no_answers_costs_nothing(desk, stand_in):
         await graded(desk.client)
     task = (await desk.client.tasks.get(task_id)).task
     assert (stand_in.calls, task.usage) == ([], NOTHING)
+
+
+async def test_a_model_without_a_price_grades_only_while_its_account_has_no_budget(
+    desk, stand_in, caplog
+):
+    def grader(price):
+        return choices.model("openai:small", price, stand_in.options("openai")[3], None, None)
+
+    client = desk.client
+    await client.budgets.put("another", 1)
+    try:
+        async with desk.grading(grader(None)):
+            await desk.hand_in("before")
+            await graded(client)
+            await client.budgets.put("default", 1)
+            await desk.hand_in("after")
+            await until(lambda: "needs --price" in caplog.text or len(stand_in.calls) > 1)
+        assert len(stand_in.calls) == 1
+        async with desk.grading(grader("0,0")):
+            await graded(client)
+    finally:
+        async for budget in client.budgets.list():
+            await client.budgets.delete(budget.account)
+    assert [each.proposal.marker for each in await desk.answers()] == [answer_pb2.MARKER_MODEL] * 2
 
 
 async def test_a_killed_worker_does_not_take_the_bill_over_the_cap(cluster1, desk, stand_in):

@@ -30,7 +30,6 @@ app = typer.Typer(
 AccountArgument = Annotated[str, typer.Argument(metavar="ACCOUNT")]
 COLUMNS = ("ACCOUNT", "CAP", "SPENT", "RESERVED", "REFUSED", "PER", f"RENEWS ({LOG_TIME}, UTC)")
 NEVER = "never"
-MAX_SESSIONS = 1_000
 
 
 @app.command("list")

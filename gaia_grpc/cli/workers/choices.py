@@ -73,7 +73,7 @@ def model(
         reasoning or "",
         api_version,
     )
-    return ModelGrader(kind(endpoint), cost)
+    return ModelGrader(kind(endpoint), cost, is_priced=price is not None)
 
 
 def estimate(text: str | None) -> Usage | None:
@@ -84,16 +84,12 @@ def estimate(text: str | None) -> Usage | None:
     return Usage(round(tokens_in), round(tokens_out), cost)
 
 
-def budget_note(grader: ModelGrader, price: str | None, estimate: Usage | None) -> str:
-    """Returns why a budget may be exceeded with these options; else nothing.
-
-    Raises:
-        ConfigError: there is no price, so no budget could stop the grader.
-    """
-    if price is None:
-        raise ConfigError(
-            "a grader needs --price, such as 1.00,5.00, or no budget can stop it; write 0,0 for a "
-            "free model"
+def budget_note(grader: ModelGrader, estimate: Usage | None) -> str:
+    """Returns what these options mean for budgets, if they need a note."""
+    if not grader.is_priced:
+        return (
+            "without --price this worker grades only for accounts that have no budget; write "
+            "--price 0,0 for a free model"
         )
     if estimate is None or estimate.cost >= grader.estimate.cost:
         return ""

@@ -162,7 +162,7 @@ def worker(
 
     usage, grace_time = choices.estimate(estimate), parse_duration("--grace", grace)
     session = Session(cluster, name, concurrency, specialty, limit, usage, grace_time)
-    note = "" if chosen is None else choices.budget_note(chosen, price, session.estimate)
+    note = "" if chosen is None else choices.budget_note(chosen, session.estimate)
     if target:
         run_module(session, target)
     else:

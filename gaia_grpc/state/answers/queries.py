@@ -225,6 +225,7 @@ class AnswerQueries:
             rubric=question.content.rubric,
             hint=question.content.hint,
             spelling_counts=question.content.spelling_counts,
+            has_budget=self._tasks.has_budget(task),
         )
         for answer in answers:
             work.answers.add(answer_id=answer.answer_id, text=answer.text)
