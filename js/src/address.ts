@@ -5,6 +5,12 @@ import { attempt } from "./store.js";
 /** A hash router may have put a slash before it. */
 const IN_HASH = /([#&?/!])gaia_pass=([^&]*)(&?)/;
 const KEY = "gaia.pass";
+/** The passes of frames that were running beside the last launch, by their places. */
+const FRAMES_KEY = "gaia.frames";
+/** Shows the pass of this page to other frames of its site. */
+const SHOWN = Symbol.for(KEY);
+
+type Frame = Window & { [SHOWN]?: string };
 
 /** Returns the address that the page was opened with, whatever a router has made of it. */
 export function addressAtLoad(): string {
@@ -33,11 +39,46 @@ export function takePass(earlier: string): string | undefined {
   return text && (new URLSearchParams(`pass=${text}`).get("pass") ?? undefined);
 }
 
-/** Keeps the pass for the next pages of this tab. An empty one deletes it. */
+/** Returns all frames of the tab, each with its place, such as `/0/2/`. */
+function framesOf(frame: Frame = top ?? window, place = "/"): [string, Frame][] {
+  const below = Array.from({ length: frame.length }, (_, at) =>
+    framesOf(frame[at], `${place}${at}/`),
+  );
+  return [[place, frame] as [string, Frame]].concat(...below);
+}
+
+function ownPlace(): string {
+  return framesOf().find(([, frame]) => frame === window)?.[0] ?? "";
+}
+
+/**
+ * Keeps the pass for the next pages of this tab. An activity that runs in a frame beside this one
+ * keeps its own. An empty pass deletes them all.
+ */
 export function keepPass(pass: string): void {
-  attempt(() => (pass ? sessionStorage.setItem(KEY, pass) : sessionStorage.removeItem(KEY)));
+  attempt(() => {
+    const own = ownPlace();
+    const beside = framesOf()
+      .filter(([place]) => pass && !place.startsWith(own) && !own.startsWith(place))
+      .map(([place, frame]) => [place, attempt(() => frame[SHOWN])])
+      .filter(([, shown]) => shown);
+    (window as Frame)[SHOWN] = pass;
+    store(KEY, pass);
+    store(FRAMES_KEY, beside.length ? JSON.stringify(beside) : "");
+  });
+}
+
+function store(key: string, text: string): void {
+  if (text) sessionStorage.setItem(key, text);
+  else sessionStorage.removeItem(key);
 }
 
 export function keptPass(): string | undefined {
-  return attempt(() => sessionStorage.getItem(KEY)) ?? undefined;
+  return attempt(() => {
+    const [own, last] = [ownPlace(), sessionStorage.getItem(KEY)];
+    const beside: [string, string][] = JSON.parse(sessionStorage.getItem(FRAMES_KEY) ?? "[]");
+    const pass = last ? (beside.find(([place]) => own.startsWith(place))?.[1] ?? last) : undefined;
+    (window as Frame)[SHOWN] = pass ?? "";
+    return pass;
+  });
 }

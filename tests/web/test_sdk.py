@@ -347,6 +347,26 @@ async def test_a_pass_in_the_address_leaves_it_and_the_next_one_changes_the_stud
     await wait_for_problem(page, "NO_PASS")
 
 
+async def test_activities_in_two_frames_keep_their_passes_until_the_next_launch(lesson):
+    first, second = lesson.serve(lesson.tag()), lesson.serve(lesson.tag())
+    launches = [f"{first}#gaia_pass={await lesson.get_pass(at)}" for at in (lesson.ana, lesson.ben)]
+    page = await lesson.visit(lesson.serve("<iframe></iframe>" * 2))
+    frames = page.frames[1:]
+    for frame, launch in zip(frames, launches, strict=True):
+        await frame.goto(launch)
+    for frame, call in zip(frames, ("gaia.error()", "gaia.help()"), strict=True):
+        await frame.goto(second)
+        await frame.evaluate(call)
+    await lesson.wait_for_counts(lesson.ana, error=1)
+    await lesson.wait_for_counts(lesson.ben, help=1)
+
+    await page.reload()
+    await page.frames[2].goto(launches[1])
+    await page.frames[1].goto(second)
+    await page.frames[1].evaluate("gaia.hint()")
+    await lesson.wait_for_counts(lesson.ben, help=1, hint=1)
+
+
 async def test_an_ended_pass_leaves_the_tab_and_the_page_hears_of_it(lesson):
     listen = "<script>window.told = []; gaia.onProblem((each) => told.push(each))</script>"
     short = await lesson.get_pass(lesson.ana, lifetimeS=1)
