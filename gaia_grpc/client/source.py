@@ -54,6 +54,7 @@ class SealedBatch:
     """Number of attempts under its sequence."""
     may_wait: bool = False
     """Whether it was sealed only because its time had come, and nobody is waiting for it."""
+    is_spooled: bool = False
 
     @property
     def key(self) -> Key:
@@ -67,6 +68,8 @@ class SealedBatch:
         would move that clock past metrics of other students that are still on their way.
         """
         self.attempts += 1
+        if self.is_spooled:
+            outgoing.spooled = True
         if not self.message.timeline_id:
             outgoing.sent_at_ms = self.clock()
 
@@ -139,6 +142,7 @@ class Source:
 
     def push(self, batch: SealedBatch) -> None:
         """Puts a numbered batch at the end of the queue in memory."""
+        batch.is_spooled = self.spool is not None
         self.queue.append(batch)
         self.queued += len(batch.message.metrics)
 

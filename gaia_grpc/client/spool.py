@@ -13,8 +13,6 @@ Its limits:
 - **A full spool** (`max_bytes`) keeps the oldest metrics. New ones are dropped and counted, and the
   cluster learns that they are missing. A disk with errors counts as full; batches in memory are
   still sent.
-- **Counted twice**: the cluster forgets a source after an hour without a batch of it. A batch that
-  had arrived, but whose answer was lost, then counts again.
 - **Wrong times**: the cluster places old metrics by their age. If the device's clock was set
   between two starts, they are off by the difference. Within one process this can't happen.
 """

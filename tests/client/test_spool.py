@@ -165,6 +165,7 @@ async def test_a_close_during_an_outage_keeps_everything_for_the_next_start(
     assert [key[1] for key in store.batches] == epochs
     for request in published(peers)[calls_before:]:
         assert len({batch.source_epoch for batch in request.batches}) == 1
+        assert all(batch.spooled for batch in request.batches)
 
 
 async def test_a_full_spool_keeps_the_oldest_and_tells_what_it_dropped(

@@ -41,6 +41,7 @@ COUNTED = {
     "state.lessons.usual:MAX_LEVELS": "usual",
     "state.metrics.accounts:MAX_ACCOUNTS": "account",
     "state.metrics.events:MAX_EVENTS": "events",
+    "state.metrics.spools:MAX_SPOOL_EPOCHS": "spool_epochs",
     "state.metrics.sources:MAX_SOURCES": "source",
     "state.spanning.schedules:MAX_SCHEDULES": "schedule",
     "state.tasks.assignment:MAX_KEPT_GRANTS": "granted_waits",

@@ -27,6 +27,7 @@ from gaia.command.v1 import metrics_record_pb2
 from gaia_grpc.state.base.idle_order import IdleOrder
 from gaia_grpc.state.base.snapshot import Section
 from gaia_grpc.state.base.snapshot_copies import Copies
+from gaia_grpc.state.metrics.spools import SpoolEpochs
 
 KEPT_EPOCHS: Final = 4
 MAX_SOURCES: Final = 200_000
@@ -128,7 +129,7 @@ class EpochRecord:
 class SourceRecord:
     """The epochs of one source, ascending, and when its last batch came."""
 
-    __slots__ = ("epochs", "owner", "snapshot", "source_id", "touched_ms")
+    __slots__ = ("epochs", "is_spooled", "owner", "snapshot", "source_id", "touched_ms")
 
     def __init__(self, source_id: str) -> None:
         self.source_id = source_id
@@ -136,12 +137,13 @@ class SourceRecord:
         self.touched_ms = 0
         self.owner = 0
         """Number of the principal that it belongs to; 0 if there is none."""
+        self.is_spooled = False
         self.snapshot = 0
 
     def copy(self) -> SourceRecord:
         copied = SourceRecord(self.source_id)
         copied.touched_ms = self.touched_ms
-        copied.owner = self.owner
+        copied.owner, copied.is_spooled = self.owner, self.is_spooled
         for epoch, known in self.epochs.items():
             twin = copied.epochs[epoch] = EpochRecord(known.kept)
             twin.high_water = known.high_water
@@ -152,7 +154,7 @@ class SourceRecord:
 class Sources:
     """All senders. `admit` decides and changes nothing; `record` keeps an applied batch."""
 
-    __slots__ = ("_copies", "_idle", "_loading", "_owned", "_records")
+    __slots__ = ("_copies", "_idle", "_loading", "_owned", "_records", "spools")
 
     def __init__(self) -> None:
         self._records: dict[str, SourceRecord] = {}
@@ -161,6 +163,7 @@ class Sources:
         self._owned: Counter[int] = Counter()
         """Sources by the number of their principal."""
         self._idle: IdleOrder[str] = IdleOrder()
+        self.spools = SpoolEpochs()
 
     def __len__(self) -> int:
         return len(self._records)
@@ -204,6 +207,10 @@ class Sources:
             return known.find(sequence, digest)
         return NEW if epoch > max(record.epochs) else TOO_OLD
 
+    def admit_spooled(self, source_id: str, epoch: int, sequence: int) -> Verdict:
+        """Returns TOO_OLD if the batch may have been applied before its source was forgotten."""
+        return TOO_OLD if self.spools.may_have_applied(source_id, epoch, sequence) else NEW
+
     def continues(self, source_id: str, epoch: int, sequence: int) -> bool:
         """Returns whether the epoch is known, and this sequence and all later ones are new."""
         record = self._records.get(source_id)
@@ -222,6 +229,7 @@ class Sources:
         now_ms: int,
         kept: int,
         owner: int = 0,
+        is_spooled: bool = False,
     ) -> None:
         """Keeps a batch that `admit` called NEW; a new epoch remembers `kept` sequences."""
         record = self._records.get(source_id)
@@ -233,6 +241,7 @@ class Sources:
         else:
             self._copies.changing(record)
         record.touched_ms = now_ms
+        record.is_spooled |= is_spooled
         self._idle.use(source_id, now_ms)
         known = record.epochs.get(epoch)
         if known is None:
@@ -246,7 +255,9 @@ class Sources:
         evicted = 0
         for source_id in islice(self._idle.idle(now_ms - IDLE_AFTER_MS), EVICTED_AT_ONCE):
             self._idle.remove(source_id)
-            self._count(self._records.pop(source_id), -1)
+            self._count(record := self._records.pop(source_id), -1)
+            for epoch in sorted(record.epochs) if record.is_spooled else ():
+                self.spools.keep(source_id, epoch, record.epochs[epoch].high_water)
             evicted += 1
         return evicted
 
@@ -269,7 +280,7 @@ class Sources:
                 raise ValueError(f"the source {stored.source_id} is there twice")
             self._loading = self._records[stored.source_id] = SourceRecord(stored.source_id)
             self._loading.touched_ms = stored.touched_ms
-            self._loading.owner = stored.owner
+            self._loading.owner, self._loading.is_spooled = stored.owner, stored.spooled
             self._count(self._loading, 1)
         if self._loading is None or not stored.epochs:
             raise ValueError("a piece of no source")
@@ -284,7 +295,10 @@ class Sources:
 def encode_source(record: SourceRecord) -> Iterator[bytes]:
     """A source as `SourceRecord` messages: one, or more if it remembers a lot."""
     stored = metrics_record_pb2.SourceRecord(
-        source_id=record.source_id, touched_ms=record.touched_ms, owner=record.owner
+        source_id=record.source_id,
+        touched_ms=record.touched_ms,
+        owner=record.owner,
+        spooled=record.is_spooled,
     )
     room = PIECE_BYTES
     for epoch in sorted(record.epochs):

@@ -21,6 +21,7 @@ from gaia_grpc.state.base.commands import (
     ONE_PERSON_LEVEL,
     RUNS_LEVEL,
     SHARES_LEVEL,
+    SPOOLS_LEVEL,
 )
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.declarations import COMMANDS
@@ -84,6 +85,7 @@ class MetricsTable:
         self.queries: Mapping[str, QueryHandler] = WindowQueries(context, timelines).handlers
         self.parts: Sequence[Part] = (
             self.sources.section(),
+            self.sources.spools.section,
             self.events.section(),
             *timelines.sections(self.settings_changed),
             self._writer.late.backlog.part,
@@ -199,6 +201,9 @@ class MetricsTable:
             verdict = self.events.admit(event)
         else:
             verdict = self.sources.admit(source_id, epoch, sequence, digest)
+            is_spooled = batch.spooled and context.feature_level >= SPOOLS_LEVEL
+            if verdict is NEW and is_spooled:
+                verdict = self.sources.admit_spooled(source_id, epoch, sequence)
             if verdict is NEW and context.work.is_bounded and (most := batch.max_sources):
                 verdict = self.sources.admit_owner(source_id, context.owner, most)
         if verdict is not NEW and verdict.admission in _REASONS:
@@ -226,7 +231,7 @@ class MetricsTable:
             kept = context.settings.integer("metrics.dedup_sequences")
             self.sources.record(
                 source_id, epoch, sequence, digest, accepted_count=accepted, late_count=late,
-                now_ms=now_ms, kept=kept, owner=context.owner,
+                now_ms=now_ms, kept=kept, owner=context.owner, is_spooled=is_spooled,
             )  # fmt: skip
         return True
 

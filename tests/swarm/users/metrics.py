@@ -87,6 +87,8 @@ class Metrics(Names):
         else:
             source_id = "d" + str(zlib.crc32(student_id.encode()) % 7)
             epoch, sequence = self.sequences.get(source_id, (1, 0))
+            if self.may("spools"):
+                batch["spooled"] = True
             if self.rarely("epochs"):
                 epoch, sequence = self.pick("epoch", (None,), (MAX64,)) or min(epoch + 1, MAX64), 0
             step = self.pick("gap", (-3, 2, 5, 2_000), (MAX64,)) if self.rarely("gaps") else 1

@@ -34,6 +34,7 @@ class SourceRecord(_message.Message):
     EPOCHS_FIELD_NUMBER: _builtins.int
     FURTHER_PIECE_FIELD_NUMBER: _builtins.int
     OWNER_FIELD_NUMBER: _builtins.int
+    SPOOLED_FIELD_NUMBER: _builtins.int
     source_id: _builtins.str
     """The sender."""
     touched_ms: _builtins.int
@@ -42,6 +43,8 @@ class SourceRecord(_message.Message):
     """It goes on with the source before; only epochs are set then."""
     owner: _builtins.int
     """Number of the principal that owns it; 0 if there is none."""
+    spooled: _builtins.bool
+    """It has sent a batch of a spool. From feature level 33 on."""
     @_builtins.property
     def epochs(self) -> _containers.RepeatedCompositeFieldContainer[Global___EpochRecord]:
         """Its epochs, ascending. The first of a further piece may go on with the last of the one before."""
@@ -54,14 +57,45 @@ class SourceRecord(_message.Message):
         epochs: _abc.Iterable[Global___EpochRecord] | None = ...,
         further_piece: _builtins.bool = ...,
         owner: _builtins.int = ...,
+        spooled: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["epochs", b"epochs", "further_piece", b"further_piece", "owner", b"owner", "source_id", b"source_id", "touched_ms", b"touched_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["epochs", b"epochs", "further_piece", b"further_piece", "owner", b"owner", "source_id", b"source_id", "spooled", b"spooled", "touched_ms", b"touched_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___SourceRecord: _TypeAlias = SourceRecord  # noqa: Y015
+
+@_typing.final
+class SpoolEpochsRecord(_message.Message):
+    """SpoolEpochsRecord has epochs of spools, in the order in which their sources were forgotten."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEYS_FIELD_NUMBER: _builtins.int
+    SEQUENCES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def keys(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """A hash of the source and the epoch."""
+
+    @_builtins.property
+    def sequences(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The highest applied sequence of each."""
+
+    def __init__(
+        self,
+        *,
+        keys: _abc.Iterable[_builtins.bytes] | None = ...,
+        sequences: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys", "sequences", b"sequences"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SpoolEpochsRecord: _TypeAlias = SpoolEpochsRecord  # noqa: Y015
 
 @_typing.final
 class EpochRecord(_message.Message):

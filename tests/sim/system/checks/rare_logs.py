@@ -336,6 +336,12 @@ def late_metrics():
     log.errors(0, *range(400, 9_000, 400))
     log.advance(1)
     log.errors(0, classroom_id="room-2")
+    column = {"metric_type": "move", "time_offsets_ms": bytes(8), "values_micro": bytes(8)}
+    for sequence in (3, 5):  # the first one's source is forgotten
+        batch = {"student_id": "a", "app_name": "math", "columns": [column], "spooled": True}
+        batch |= {"source_id": f"laptop-{sequence}", "source_epoch": 2, "sequence": sequence}
+        log.advance(2 * HOUR)
+        log.do(publish_metrics={"batches": [batch | {"content_digest": bytes(16)}]})
     _skip(log, 3 * DAY, while_running=True)
     log.do(confirm_skips={})
     return log
