@@ -17,6 +17,7 @@ from gaia_grpc.client._worker._hold import Hold
 from gaia_grpc.client.task_specs import new_task
 from gaia_grpc.errors import FailedPreconditionError
 from tests.support.failed_flow import fail_flow
+from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually
 from tests.support.waiting_flow import start_waiting_flow
 from tests.web.browser import check_access, set_look, use_sources, visit
@@ -614,7 +615,7 @@ async def test_a_failed_flow_follows_its_retried_child(site: Site) -> None:
         await expect(course).to_contain_text("marks3 childrenCompleted")
 
 
-async def test_a_flow_with_children_names_a_wait_that_ends_next_year(site: Site) -> None:
+async def test_a_flow_names_a_wait_that_ends_next_year_and_its_held_child(site: Site) -> None:
     tasks, sessions = site.client.tasks, site.client.sessions
     await tasks.enqueue("yearly")
     session_id = (await sessions.register("yearly")).session.session_id
@@ -623,16 +624,22 @@ async def test_a_flow_with_children_names_a_wait_that_ends_next_year(site: Site)
         task_id=flow.task_id,
         claim_token=flow.claim_token,
         session_id=session_id,
-        tasks=[new_task("part", idempotency_key="parts/0/a")],
+        tasks=[new_task("quarterly", idempotency_key="parts/0/a")],
     )
     await site.client.call(lambda peer: peer.tasks.EnqueueChildTasks, children)
     await tasks.add_wait(flow, 365 * 86_400, signal="verdict")
     await tasks.release(flow, wait_for_children=True)
+    [child] = (await tasks.claim(session_id, task_types=["quarterly"])).tasks
+    await tasks.release(child, hold_reason="it skips a step")
     await sessions.deregister(session_id)
+    async with asyncio.timeout(PATIENCE_S):  # the hold outlasts its delay while no worker is free
+        while (await tasks.get(child.task_id)).task.state != task_pb2.TASK_STATE_PENDING:
+            pass
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow.task_id}")) as operator:
         # 365 days after the first day of a leap year is its last.
         end = re.compile(r"^Waits for verdict until (\w{3} \d+, \d{4}|Dec 31) \d\d:")
-        await expect(operator.page.locator(".waits p")).to_have_text([end, "Waits for 1 child."])
+        held = f"Waits for 1 child. {child.task_id} is held."
+        await expect(operator.page.locator(".waits p")).to_have_text([end, held])
     await tasks.cancel(flow.task_id)
 
 
