@@ -155,6 +155,8 @@ async def test_a_tasks_page_tells_of_the_outage_and_of_an_action_that_waits(scho
 
 async def test_after_the_outage_all_goes_on_and_its_whole_length_is_told(school):
     await school.lose_majority()
+    pauses = school.overview.locator(".happened li", has_text="Reads waited")
+    pause = pauses.nth(await pauses.count())  # a busy machine may have had elections before
     await school.task.get_by_role("button", name="Try again").click()
     async with visit(school.browser, school.link("/cluster")) as operator:
         await expect(operator.page.locator("h2")).to_have_text(["Peers"])
@@ -166,8 +168,6 @@ async def test_after_the_outage_all_goes_on_and_its_whole_length_is_told(school)
     await expect(school.task.locator(".notice, .actions li")).to_have_count(0)
     task = (await school.doors.client.tasks.get(school.task_id)).task
     assert [each.kind for each in task.history].count(task_pb2.TASK_EVENT_KIND_REQUEUED) == 1
-    pauses = school.overview.locator(".happened li", has_text="Reads waited")
-    await pauses.first.wait_for()
-    told = re.findall(r"up to ([\d,.]+) (ms|sec)", await pauses.first.inner_text())
+    told = re.findall(r"up to ([\d,.]+) (ms|sec)", await pause.inner_text())
     [told_s] = [float(at.replace(",", "")) / (1000 if unit == "ms" else 1) for at, unit in told]
     assert told_s >= length_s - 1
