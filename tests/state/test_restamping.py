@@ -48,7 +48,7 @@ STAYS = {
     "SourceRecord": "touched_ms",
     "TaskAge": "base_ms interval_ms",
     "TaskCounters": "finished_due_ms policy_due_ms",
-    "TaskRecord": "claim_expire_ms delay_ms finish_work_ms",
+    "TaskRecord": "claim_expire_ms delay_ms finish_work_ms hold_delay_ms",
     "WaitCounters": "granted_due_ms",
     "WaitRecord": "deadline_ms accept_by_ms accept_ms",
 }
@@ -205,7 +205,9 @@ def test_a_skip_that_is_taken_back_leaves_what_right_clocks_leave(make, seed):
     expected, found = sections(right), sections(corrected)
     # Alerts are dated by days, and the wrong skip has begun one more.
     assert max(day.time_ms for day in found["alert_day"]) <= right.elapsed_ms
-    del expected["alert_day"]
+    # For the same reason the peers have cleaned their files once more. The next time is not late.
+    assert max(each.day_start_ms for each in found["cleaning"]) <= right.elapsed_ms
+    del expected["alert_day"], expected["cleaning"]
     for name, records in expected.items():
         for record, wanted in zip(found[name], records, strict=True):
             assert str(record) == str(wanted), name
