@@ -82,6 +82,18 @@ async def test_a_hold_names_both_calls_and_a_rollback_ends_it(old, new, call, st
     assert flow.calls == ["z"]
 
 
+async def test_a_wait_that_a_branch_of_a_held_run_begins_does_not_end_the_hold():
+    async def body():
+        branches.append(asyncio.create_task(verdict.wait(timeout=DAY)))
+        await step("letters", flow.do, "letters")
+
+    await (flow := Flow()).begin(flow.sequence("map:letters"))
+    branches = []
+    for _ in range(2):
+        with pytest.raises(Fail, match="where it had called the map 'letters'"):
+            await attempt(body, flow.store)
+
+
 async def test_an_empty_map_of_a_flow_without_steps_is_no_new_call():
     async def body():
         await flow.child.map("none", [])

@@ -96,8 +96,16 @@ class Fit:
         return None
 
     async def _children_ahead(self) -> list[task_pb2.Task]:
-        """An older child has followed other outcomes: before a retry, or a requeue of a child."""
-        ahead = _newer_than({*self.groups.values()}, await self._started_children())
+        """An older child has followed other outcomes: before a retry, or a requeue of a child.
+
+        An open wait proves no progress, since a branch of a held run may have begun it.
+        """
+        started, open_names = await self._started_children(), {at.name for at in self._order.calls}
+        passed = {group for name, group in self.groups.items() if name not in open_names}
+        called = {*self.groups.values()}
+        ahead = [
+            at for at in _newer_than(passed, started) if group_of(at.idempotency_key) not in called
+        ]
         ahead = await self._started_since_retry(ahead) if ahead else []
         seen_ms = self._order.latest_end_ms
         return [each for each in ahead if each.create_time.ToMilliseconds() >= seen_ms]

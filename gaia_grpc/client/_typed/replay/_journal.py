@@ -247,7 +247,7 @@ class Journal:
         self._tentative: list[Entry] = []
         """Patches on which only a step in flight depends; see `add_patch`."""
         self._recent_patches: list[Entry] = []
-        """Such patches that are saved, if no wait has begun since."""
+        """Such patches that are saved, if only failures have followed them."""
         self._tries: dict[str, Entry] = {}
         self._entries: list[Entry] = []
         self._by_parent: defaultdict[str | None, list[Entry]] = defaultdict(list)
@@ -303,6 +303,8 @@ class Journal:
         """
         if self._tentative:
             self._confirm_patches()
+        if self._recent_patches and entry.kind not in FAILURES:
+            self._recent_patches.clear()
         self._add(entry)
         if entry.kind != Kind.MAP:
             self._version += 1
