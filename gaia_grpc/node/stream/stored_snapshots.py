@@ -6,6 +6,7 @@ import fcntl
 import os
 import shutil
 import tempfile
+import uuid
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from functools import partial
@@ -30,6 +31,8 @@ from gaia_grpc.storage.spare_files import SpareFiles
 _LOADING = "making-loaded.tmp"
 _TEMPORARY = "gaia-stream-"
 """Begins the name of a temporary folder, which its peer has locked as long as it lives."""
+_RANDOM_PART = "[0-9a-f]" * 32
+"""Ends that name. People choose names that begin alike, also for the data of a running peer."""
 
 
 class SnapshotFolder:
@@ -48,7 +51,7 @@ class SnapshotFolder:
                 # Locked before it gets its name, or a peer that starts now would delete it.
                 made = Path(tempfile.mkdtemp(prefix="gaia-"))
                 _lock_folder(made, self._lock)
-                self.path = made.rename(made.with_name(made.name.replace("gaia-", _TEMPORARY, 1)))
+                self.path = made.rename(made.with_name(_TEMPORARY + uuid.uuid4().hex))
             self.store = FileSnapshotStore(SpareFiles(self.path))
         except OSError as error:
             place = config.data_dir or tempfile.gettempdir()
@@ -81,7 +84,7 @@ def _lock_folder(path: Path, until: ExitStack) -> None:
 def _remove_leftovers() -> None:
     """Deletes the temporary folders of killed peers. Each holds a whole snapshot."""
     with suppress(OSError):  # a peer with a data directory needs no temporary one
-        for path in Path(tempfile.gettempdir()).glob(f"{_TEMPORARY}*"):
+        for path in Path(tempfile.gettempdir()).glob(_TEMPORARY + _RANDOM_PART):
             with suppress(OSError), ExitStack() as lock:
                 _lock_folder(path, lock)
                 shutil.rmtree(path)

@@ -157,7 +157,7 @@ async def test_a_start_waits_for_a_stream_that_is_listed_but_not_found_and_says_
 def test_a_start_deletes_the_folder_of_a_killed_peer_and_no_other(
     tmp_path, monkeypatch, has_data_dir
 ):
-    (other := tmp_path / "tmp" / "gaia-setup-1").mkdir(parents=True)
+    (other := tmp_path / "tmp" / "gaia-stream-peer1").mkdir(parents=True)
     monkeypatch.setattr(tempfile, "tempdir", str(other.parent))
     living, killed = (SnapshotFolder(Mock(data_dir="")) for _ in range(2))
     (killed.path / "snapshot").write_text("pupil")
