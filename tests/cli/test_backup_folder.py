@@ -270,12 +270,13 @@ def test_backups_from_before_a_restore_go_once_the_new_cluster_has_enough(
     (tmp_path / "setup-running").mkdir()
     others = [
         put(tmp_path / name(2), "unrelated", 1, 1),
-        put(tmp_path / name(12), "running", 1, 1),
+        put(tmp_path / name(3), "running", 1, 1),
+        put(tmp_path / name(12), "running", 1, 2),
         put(tmp_path / "mine.backup", "running", 1, 1),
         tmp_path / "setup-running",
     ]
-    assert back_up(10) == back_up(11) == [True] * 6
-    assert back_up(13) == [False] * 2 + [True] * 4
+    assert back_up(10) == back_up(11) == [True] * 7
+    assert back_up(13) == [False] * 2 + [True] * 5
 
 
 def test_each_skip_on_probation_holds_the_backups_from_before_it():

@@ -55,13 +55,14 @@ def choose_old(
 def choose_former(former: Iterable[Stored], kept: Sequence[Path], keep: Keep) -> list[Path]:
     """Returns the backups from before a restore to delete, given those that the cluster keeps.
 
-    All stay until it has as many as `keep` asks for. So does one that is not older than those:
-    the former cluster may still be running.
+    All stay until it has as many as `keep` asks for. They also stay if one is not older than
+    those: the former cluster may still be running, and keep more than this one.
     """
     dates = [made for path in kept if (made := date_of(path))]
     if len(dates) < max(keep.files, 1) or len({each.date() for each in dates}) < keep.days:
         return []
-    return [each.path for each in former if (made := date_of(each.path)) and made < min(dates)]
+    dated = {each.path: made for each in former if (made := date_of(each.path))}
+    return list(dated) if all(made < min(dates) for made in dated.values()) else []
 
 
 def note_incomplete(files: Iterable[Stored], new: Path, held_indexes: Sequence[int]) -> None:
