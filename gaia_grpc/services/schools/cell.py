@@ -48,7 +48,14 @@ class Cell:
             client_addresses=self.entry.addresses,
             reachable=bool(self._reachable),
             school_count=sum([school.open for school in self.schools.values()]),
-            former_school_ids=sorted(name for name, at in self.schools.items() if not at.open),
+        )
+
+    def former_school_ids(self, own: Cell) -> list[str]:
+        """A school that this peer's `own` cell serves has left all others, even a silent one."""
+        return sorted(
+            name
+            for name in self.schools
+            if not self.serves(name) or (self is not own and own.serves(name))
         )
 
     async def refresh(

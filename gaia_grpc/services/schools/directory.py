@@ -72,10 +72,14 @@ class Directory:
 
     async def cells(self) -> list[school_pb2.Cell]:
         """Returns the cells of the file by name; none without a file."""
-        await self._cells[self.own_id].refresh()
+        own = self._cells[self.own_id]
+        await own.refresh()
         if self._path is None:
             return []
-        return [self._cells[cell_id].message() for cell_id in sorted(self._cells)]
+        messages = [self._cells[cell_id].message() for cell_id in sorted(self._cells)]
+        for each in messages:
+            each.former_school_ids.extend(self._cells[each.cell_id].former_school_ids(own))
+        return messages
 
     async def find(self, school_id: str) -> school_pb2.Cell | None:
         """Returns the cell of a school; None if no cell is known to serve it."""
