@@ -2,7 +2,8 @@
 export function checkOptions(call: string, options: unknown, known: readonly string[]): void {
   const given = options ?? {};
   const takes = `it takes ${known.join(", ")}`;
-  if (typeof given !== "object")
+  // A bare AbortSignal or Date has no keys, and would pass for no options.
+  if (Object.prototype.toString.call(given) !== "[object Object]")
     throw new TypeError(`${call} needs an object of options; ${takes}`);
   for (const [name, value] of Object.entries(given)) {
     if (value === undefined || known.includes(name)) continue;

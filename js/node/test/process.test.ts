@@ -166,6 +166,8 @@ describe("the package", { concurrency: true }, () => {
     }
     // @ts-expect-error: no options
     await assert.rejects(task.result(5000), /result needs an object of options/);
+    // @ts-expect-error: no options
+    await assert.rejects(task.result(AbortSignal.abort()), /result needs an object of options/);
     const options = { limiter: {}, signal: AbortSignal.abort() };
     await assert.rejects(client.serve({ idle() {} }, options), refusal("serve", "limiter"));
   });
