@@ -120,6 +120,8 @@ class Chats:
         if self._draw.random() < 0.2:
             raise Retry("the database is busy", after=0)
         self._ending[task.task_id, task.round] = set(self._asked)
+        if leftover == self._slow_map:  # an open map would fail the flow
+            branch.cancel()
         return self._chat.continue_as_new(earlier + answers)
 
     async def _commit(self, _job):
