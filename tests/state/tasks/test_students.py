@@ -261,6 +261,15 @@ def test_the_export_has_every_text_whatever_the_size_of_its_pages(monkeypatch):
         assert outputs == {flow.task_id: text + b" and more", essay.task_id: b"Ice floats"}
 
 
+def test_the_export_does_not_quote_the_error_of_a_classmates_task():
+    log = FlowLog()
+    essay = log.enqueue("essay", student_id=BEN)
+    log.enqueue("review", student_id=ANA, depends_on=[essay])
+    log.fail(log.take("essay"), error=f"secret of {BEN}", permanent=True)
+    [review] = export(log, ANA).tasks
+    assert review.last_error == f"the dependency {essay} is FAILED"
+
+
 def test_a_lookup_by_student_examines_no_other_task(monkeypatch):
     log = FlowLog()
     log.do(enqueue_tasks={"tasks": [{"task_type": "chat", "student_id": BEN}] * 300})
