@@ -9,6 +9,7 @@ from typing import Any, Final
 from gaia.classroom.v1.student_data_pb2 import StudentData, UncertainTasks
 
 from gaia_grpc.cli.output import counted, print_note
+from gaia_grpc.common.task_parts import WAIT_TYPE
 
 INCOMPLETE: Final = 3
 """The exit code. Unlike after 1, running the command again does not help."""
@@ -24,6 +25,11 @@ def note_uncertain(uncertain: UncertainTasks, student: str, outcome: str) -> Non
             "`gaia schedules list`, and let their app set student_id. If a type holds no student "
             "data, add --no-student-data to its policy: `gaia tasks policy put TYPE`, with the "
             "options that it has now"
+        )
+    if WAIT_TYPE in types:
+        print_note(
+            f'"{WAIT_TYPE}" has no policy: these are signals and messages that have outlived their '
+            "flow. They expire with task.retention, or you delete them by their ids"
         )
     if count := uncertain.without_school:
         print_note(

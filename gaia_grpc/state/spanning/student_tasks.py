@@ -12,7 +12,6 @@ from gaia.classroom.v1 import classroom_pb2
 from gaia.classroom.v1.student_data_pb2 import UncertainTasks
 from gaia.command.v1 import query_pb2
 
-from gaia_grpc.common.task_parts import WAIT_TYPE
 from gaia_grpc.state.answers.grading import GRADE, REGRADE
 from gaia_grpc.state.base.commands import STUDENT_TASKS_LEVEL
 from gaia_grpc.state.base.context import Context
@@ -20,8 +19,8 @@ from gaia_grpc.state.spanning.schedules import ScheduleTable
 from gaia_grpc.state.tasks.students import Group
 from gaia_grpc.state.tasks.table import TaskTable
 
-OWN_TYPES: Final = (GRADE, REGRADE, WAIT_TYPE)
-"""The first two hold only the number of an answer or a question. A wait goes with its flow."""
+OWN_TYPES: Final = (GRADE, REGRADE)
+"""They hold only the number of an answer or a question."""
 MOST_TYPES: Final = 100
 
 

@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from gaia_grpc.common.task_parts import WAIT_TYPE
 from gaia_grpc.state.base.commands import STUDENT_TASKS_LEVEL
 from gaia_grpc.state.base.work import ENTRY_US
 from gaia_grpc.state.spanning import student_export
@@ -179,6 +180,24 @@ def test_types_without_a_student_are_listed_until_their_policy_declares_them():
         assert deletion(log).uncertain_tasks.unnamed_task_types == types
         log.do(put_task_policy={"task_type": types[0], "no_student_data": True})
     assert not deletion(log).HasField("uncertain_tasks")
+
+
+@pytest.mark.parametrize(("student_id", "types"), [("", [WAIT_TYPE]), (BEN, [])])
+def test_a_message_that_has_outlived_its_flow_is_listed_unless_it_names_a_student(
+    student_id, types
+):
+    log = FlowLog()
+    log.do(put_task_policy={"task_type": "flow", "retention": {"seconds": 1}})
+    slept, flow = log.begin(), log.begin(student_id=student_id)
+    log.do(add_wait=log.held(slept, sleep="pause", duration_ms=60_000))
+    message = {"mailbox": "inbox", "message_id": "a", "value": b"a secret"}
+    log.do(send_signal={"task_id": flow.task_id, **message})
+    log.complete(slept), log.complete(flow)
+    log.advance(MINUTE["seconds"] * 1_000)
+    assert listed(log, task_type="flow") == []
+    forget(log)
+    assert b"a secret" in whole(log.machine)
+    assert deletion(log).uncertain_tasks.unnamed_task_types == types
 
 
 def two_schools(*rosters):
