@@ -41,10 +41,11 @@ export function takePass(earlier: string): string | undefined {
 
 /** Returns all frames of the tab, each with its place, such as `/0/2/`. */
 function framesOf(frame: Frame = top ?? window, place = "/"): [string, Frame][] {
-  const below = Array.from({ length: frame.length }, (_, at) =>
-    framesOf(frame[at], `${place}${at}/`),
-  );
-  return [[place, frame] as [string, Frame]].concat(...below);
+  const found: [string, Frame][] = [[place, frame]];
+  // A page's own variable may have replaced `frame.length`. Another site's frame throws at its end.
+  for (let at = 0; attempt(() => frame[at]); at++)
+    found.push(...framesOf(frame[at], `${place}${at}/`));
+  return found;
 }
 
 function ownPlace(): string {

@@ -367,6 +367,14 @@ async def test_activities_in_two_frames_keep_their_passes_until_the_next_launch(
     await lesson.wait_for_counts(lesson.ben, help=1, hint=1)
 
 
+async def test_a_page_with_a_variable_named_length_keeps_the_pass(lesson):
+    address = lesson.serve(f"<script>var length = 3</script>{lesson.tag()}")
+    page = await lesson.visit(f"{address}#gaia_pass={await lesson.get_pass(lesson.ana)}")
+    await page.goto(lesson.serve(lesson.tag()))
+    await page.evaluate("gaia.help()")
+    await lesson.wait_for_counts(lesson.ana, help=1)
+
+
 async def test_an_ended_pass_leaves_the_tab_and_the_page_hears_of_it(lesson):
     listen = "<script>window.told = []; gaia.onProblem((each) => told.push(each))</script>"
     short = await lesson.get_pass(lesson.ana, lifetimeS=1)
