@@ -1,4 +1,5 @@
 // A double tap counts once. Its first tap may have put another control under the pointer.
+// A control with `data-repeats`, such as "Move down", takes each tap of a series that began on it.
 
 const PAIR_MS = 500;
 const PAIR_PX = 24;
@@ -9,6 +10,8 @@ export function ignoreSecondTaps() {
   let isMouse = true;
   /** The last press that counted. */
   let taken = { x: 0, y: 0, timeStamp: -Infinity };
+  /** @type {Element | null} The control of that press, if it repeats. */
+  let repeating = null;
 
   /** The system counts a mouse's clicks, by its user's settings. Safari counts no taps. @param {number} count */
   function isSecond(count) {
@@ -25,10 +28,11 @@ export function ignoreSecondTaps() {
   /** @param {MouseEvent} event */
   function click(event) {
     if (!event.detail) return; // from a key or a script
-    if (isSecond(event.detail)) {
+    const control = /** @type {Element} */ (event.target).closest("[data-repeats]");
+    if (isSecond(event.detail) && !(control && control === repeating)) {
       event.stopImmediatePropagation();
       event.preventDefault();
-    } else if (down) taken = down;
+    } else if (down) [taken, repeating] = [down, control];
     down = undefined; // a label repeats its click on its field
   }
 

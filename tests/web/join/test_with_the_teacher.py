@@ -70,6 +70,19 @@ async def test_a_double_tap_on_go_records_no_visit(school, pointer):
         await expect(title).to_have_text(choice)
 
 
+async def test_each_quick_click_on_a_step_counts(school):
+    room = await make_room(school.client, "steps", NAMES, QUESTIONS[:4])
+    await open_code(room)
+    ids = f"{room.classroom_id}/{room.set_id}"
+    async with school.teach(f"/projector/{ids}", "steps") as kim:
+        page = kim.page
+        await page.get_by_role("button", name="Question 1").click(click_count=3)
+        await expect(page.locator("h1")).to_have_text(QUESTIONS[2].text)
+        await page.goto(page.url.replace("/projector/", "/edit/"))
+        await page.get_by_role("button", name="Move down").click(click_count=2)
+        await expect(page.locator(".order li").nth(2)).to_contain_text(QUESTIONS[0].text)
+
+
 async def test_a_lesson_right_after_another_lists_its_students(school):
     room = await make_room(school.client, "twice", NAMES, [NUMBER, NUMBER])
     await room.join(*NAMES)

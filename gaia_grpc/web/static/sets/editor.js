@@ -197,7 +197,7 @@ function Editor(props) {
         </select></label>
         <ol class="order">${questions.map((each, place) => html`<${Entry} key=${place} question=${each} place=${place} isChosen=${place === at} onChoose=${choose} />`)}</ol>
         <p class="do">
-          <button disabled=${questions.length >= MOST_QUESTIONS} onClick=${add}>+ ${answers.question}</button>
+          <button disabled=${questions.length >= MOST_QUESTIONS} data-repeats onClick=${add}>+ ${answers.question}</button>
           <button onClick=${() => setDialog("import")}>${words.import}</button>
         </p>
       </div>
@@ -217,8 +217,8 @@ function Editor(props) {
         <form class="box fields" ref=${form} onSubmit=${(/** @type {Event} */ event) => event.preventDefault()}>
           <header class="do links">
             <h2>${words.question(at + 1)}</h2>
-            <button type="button" class="bare" disabled=${!at} onClick=${() => move(-1)}>${words.moveUp}</button>
-            <button type="button" class="bare" disabled=${at === questions.length - 1} onClick=${() => move(1)}>${words.moveDown}</button>
+            <button type="button" class="bare" disabled=${!at} data-repeats onClick=${() => move(-1)}>${words.moveUp}</button>
+            <button type="button" class="bare" disabled=${at === questions.length - 1} data-repeats onClick=${() => move(1)}>${words.moveDown}</button>
             <button type="button" class="bare" onClick=${remove}>${answers.delete}</button>
           </header>
           <${QuestionFields} question=${current} isFixed=${countOf(current) > 0}
