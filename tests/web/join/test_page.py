@@ -441,6 +441,23 @@ async def test_a_name_that_the_first_version_of_the_page_stored_opens_with_its_t
         await expect(page.get_by_label("Your answer")).to_have_value("half a thought")
 
 
+async def test_two_names_that_0_12_took_for_one_child_do_not_both_open(school):
+    as_0_12 = """() => {
+        const key = "gaia.join.seats";
+        const old = ({ owner, askedOf, ...seat }) => ({ ...seat, needsCode: false });
+        localStorage[key] = JSON.stringify(JSON.parse(localStorage[key]).map(old));
+    }"""
+    async with phone(school) as page:
+        for name in ("Anna Bauer", "Anna"):
+            room = await open_room(school.client, [FREE], [name], week=True)
+            await join_in(page, room.code, "Anna")
+            await press(page, "Other class")
+        await page.evaluate(as_0_12)
+        await page.reload()
+        await press(page, "Other class")
+        await expect(page.locator(".seat")).to_have_count(1)
+
+
 async def test_one_answer_from_two_tabs_without_a_network_is_one_try(school):
     room = await open_room(school.client, [NUMBER])
     async with phone(school) as page:

@@ -176,5 +176,10 @@ function save(kept) {
   allNotes.clear(kept.map(notesOf));
 }
 
-/** Removes the names that ended long ago. */
-export const tidy = () => save(all());
+/** Removes the names that ended long ago. 0.12 stored like names as one child's, without asking. */
+export function tidy() {
+  const [last, ...others] = seats();
+  if (!last) return save(all());
+  const unasked = others.filter((each) => ownerOf(each) !== ownerOf(last)).map(({ pass }) => pass);
+  save(all().map((each) => (unasked.includes(each.pass) ? beside(last, each) : each)));
+}
