@@ -97,6 +97,14 @@ class EpochRecord:
             return OTHER_CONTENT
         return Verdict(Admission.DUPLICATE, accepted_count, late_count)
 
+    def may_have(self, sequence: int) -> bool:
+        return self.find(sequence, b"") is not NEW
+
+    def has_gaps(self) -> bool:
+        """Whether a kept sequence below the highest is missing. No batch has the sequence 0."""
+        present = len(self.slots) // _SLOT_BYTES - self.slots.count(_ABSENT)
+        return present < min(self.high_water, self.kept)
+
     def record(self, sequence: int, digest: bytes, accepted_count: int, late_count: int) -> None:
         """Keeps a batch that `find` called NEW."""
         if sequence > self.high_water + 1:
@@ -209,7 +217,7 @@ class Sources:
 
     def admit_spooled(self, source_id: str, epoch: int, sequence: int) -> Verdict:
         """Returns TOO_OLD if the batch may have been applied before its source was forgotten."""
-        return TOO_OLD if self.spools.may_have_applied(source_id, epoch, sequence) else NEW
+        return TOO_OLD if self.spools.of(source_id, epoch).may_have(sequence) else NEW
 
     def continues(self, source_id: str, epoch: int, sequence: int) -> bool:
         """Returns whether the epoch is known, and this sequence and all later ones are new."""
@@ -257,7 +265,7 @@ class Sources:
             self._idle.remove(source_id)
             self._count(record := self._records.pop(source_id), -1)
             for epoch in sorted(record.epochs) if record.is_spooled else ():
-                self.spools.keep(source_id, epoch, record.epochs[epoch].high_water)
+                self.spools.keep(source_id, epoch, record.epochs[epoch])
             evicted += 1
         return evicted
 

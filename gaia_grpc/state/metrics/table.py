@@ -148,6 +148,8 @@ class MetricsTable:
         source_id, epoch, sequence = first.source_id, first.source_epoch, first.sequence
         if not self.sources.continues(source_id, epoch, sequence):
             return False
+        if first.spooled and sequence <= self.sources.spools.of(source_id, epoch).high_water:
+            return False
         try:
             if context.secure and context.judge is not None:
                 context.judge.batch(first)

@@ -12,16 +12,22 @@ from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
 
 
-def is_counted(log, sequence, source="laptop", epoch=1, *, spooled=True):
-    batch = metrics_pb2.MetricBatch(
-        source_id=source, source_epoch=epoch, sequence=sequence, spooled=spooled
-    )
-    batch.MergeFrom(metrics_pb2.MetricBatch(student_id="ana", app_name="math"))
-    batch.metrics.add(metric_type="keypress", value=1)
-    packed = pack_batch(batch, max_future_ms=60_000).batch
-    [result] = log.do(publish_metrics={"batches": [packed]}).publish.results
-    assert result.reason in ("", "OUT_OF_RANGE")
-    return result.status == metrics_pb2.BATCH_STATUS_ACCEPTED
+def counted_of(log, sequences, source="laptop", epoch=1, *, spooled=True):
+    """Sends the batches in one call."""
+    batches = []
+    for sequence in sequences:
+        batch = metrics_pb2.MetricBatch(student_id="ana", app_name="math", spooled=spooled)
+        batch.source_id, batch.source_epoch, batch.sequence = source, epoch, sequence
+        batch.metrics.add(metric_type="keypress", value=1)
+        batches.append(pack_batch(batch, max_future_ms=60_000).batch)
+    results = log.do(publish_metrics={"batches": batches}).publish.results
+    assert len(results) == len(batches)
+    assert {each.reason for each in results} <= {"", "OUT_OF_RANGE"}
+    return [each.sequence for each in results if each.status == metrics_pb2.BATCH_STATUS_ACCEPTED]
+
+
+def is_counted(log, sequence, source="laptop", **options):
+    return bool(counted_of(log, [sequence], source, **options))
 
 
 def forget_sources(log):
@@ -29,24 +35,26 @@ def forget_sources(log):
     log.do(publish_metrics={})
 
 
-@pytest.mark.parametrize("seed", range(5))
-def test_each_batch_counts_once_whatever_responses_are_lost(seed):
+@pytest.mark.parametrize("seed", range(8))
+def test_each_batch_counts_once_whatever_is_lost_or_held_back(seed):
     pick, log, counted, sent = random.Random(seed), Log(), [], set()
-    epoch = unanswered = last = 1
+    epoch, last, unanswered = 1, 0, []
     for _ in range(40):
-        for sequence in range(unanswered, last + 1):
-            sent.add((epoch, sequence))
-            counted += [(epoch, sequence)] * is_counted(log, sequence, epoch=epoch)
-        if pick.random() < 0.5:
-            unanswered = last + 1
-            if pick.random() < 0.3:
-                epoch, unanswered, last = epoch + 1, 1, 0
-        last += pick.randrange(3)
+        unanswered += range(last + 1, (last := last + pick.randrange(4)) + 1)
+        call = [each for each in unanswered if pick.random() < 0.8]
+        sent.update((epoch, each) for each in call)
+        cut = pick.randrange(len(call) + 1)
+        for part in (call[:cut], call[cut:]):
+            counted += [(epoch, each) for each in counted_of(log, part, epoch=epoch)]
+        if pick.random() < 0.3:
+            unanswered = [each for each in unanswered if each not in call]
+            if not unanswered and pick.random() < 0.5:
+                epoch, last = epoch + 1, 0
         if pick.random() < 0.4:
             forget_sources(log)
             check_equal(log.machine, copy := restored(whole(log.machine)))
             log.machine = copy
-    assert counted == sorted(sent)
+    assert sorted(counted) == sorted(sent)
 
 
 @pytest.mark.parametrize(("level", "spooled"), [(33, False), (32, True)])
