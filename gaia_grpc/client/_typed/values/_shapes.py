@@ -182,7 +182,7 @@ class Shapes:
 
     def _members(self, value: Any, plain: dict[str, Any]) -> Iterable[tuple[str, Any]]:
         if shape := self.of(value):
-            # `getattr` would warn about a deprecated field of a model.
+            # `getattr` would run a descriptor of the field, which may warn.
             read = vars(value).get if isinstance(value, BaseModel) else partial(getattr, value)
             return [(key, read(name, None)) for key, name in shape.nested.items() if key in plain]
         if not isinstance(value, Mapping):
