@@ -9,7 +9,8 @@ from typing import Any, ParamSpec, TypeVar, overload
 
 from gaia_grpc.client._handlers._threads import in_thread
 from gaia_grpc.client._typed.replay._retrying import ErrorClasses, Retrying
-from gaia_grpc.client._typed.replay._run import StepCall, current_run, misuse
+from gaia_grpc.client._typed.replay._run import current_run, misuse
+from gaia_grpc.client._typed.replay._step_call import StepCall
 from gaia_grpc.client.jobs import Fail, current
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 
@@ -76,6 +77,11 @@ def retrying(
         attempts: the number of tries, including the first.
         on: the class of the errors after which it tries again, or a tuple of classes.
     """
+    _check_retrying(function, attempts, on)
+    return Retrying(function, attempts, on)
+
+
+def _check_retrying(function: object, attempts: object, on: object) -> None:
     if not callable(function) or isinstance(function, Retrying):
         raise misuse("write step(name, retrying(function), *arguments)")
     if type(attempts) is not int or attempts < 1:
@@ -83,7 +89,6 @@ def retrying(
     classes = on if isinstance(on, tuple) else (on,)
     if not all(isinstance(each, type) and issubclass(each, Exception) for each in classes):
         raise misuse("retrying: on must be a class of exceptions, or a tuple of them")
-    return Retrying(function, attempts, on)
 
 
 async def patched(name: str) -> bool:
