@@ -687,3 +687,25 @@ async def test_a_patch_and_a_checkpoint_refuse_each_other(has_checkpoint):
     with pytest.raises((Fail, InvalidArgumentError), match="checkpoint") as raised:
         await App().flow("flow")(flow).local(None, store)
     assert isinstance(raised.value, Fail) == has_checkpoint
+
+
+@pytest.mark.parametrize("way", ["unless", "race"])
+async def test_the_check_reports_a_signal_that_is_added_to_an_open_wait(school, way):
+    def version(has_signal):
+        async def remind(_: None) -> None:
+            if not await has_signal():
+                await sleep("pause", DAY_S)
+            elif way == "unless":
+                await sleep("pause", DAY_S, unless=stop)
+            else:
+                calls = sleep("pause", DAY_S), stop.wait(timeout=DAY_S)
+                await asyncio.wait(map(asyncio.create_task, calls), return_when="FIRST_COMPLETED")
+
+        return remind
+
+    old, new = (version(lambda each=each: asyncio.sleep(0, each)) for each in (False, True))
+    waiting, guarded = await school.start(old), version(lambda: patched("stop"))
+    await school.start(guarded)
+    [(cause, task_ids)] = (await school.causes(new)).items()
+    assert ("adds the signal 'stop' to an open wait" in cause, task_ids) == (True, [waiting])
+    assert await school.causes(guarded) == {}
