@@ -286,7 +286,11 @@ async def test_changed_calls_repeat_no_effect_and_a_rollback_gives_the_first_res
     assert "held" in ends
 
 
-@pytest.mark.parametrize("first_seed", SEEDS)
+RARE_TURNS = [1_950, 2_550, 3_450]
+"""There a patch follows a retry's stale step, or a branch of old code would overtake its wait."""
+
+
+@pytest.mark.parametrize("first_seed", [*SEEDS, *RARE_TURNS])
 @in_virtual_time
 async def test_old_and_patched_workers_may_take_turns(first_seed):
     for world in worlds(first_seed):
@@ -299,10 +303,7 @@ async def test_old_and_patched_workers_may_take_turns(first_seed):
             if await world.run(world.draw.choice([old, guarded])) == "completed":
                 break
         else:
-            if await world.finish(lambda guarded=guarded: guarded) == "held":
-                # Only these store a patch before an outcome that old code would have to skip.
-                assert {"notify", "listener"} & {each.kind for each in old}, world.seed
-                await world.finish(lambda old=old: old)
+            await world.finish(lambda guarded=guarded: guarded)
         world.assert_right(old, new)
 
 

@@ -190,6 +190,17 @@ async def test_a_step_that_a_retry_has_kept_is_compared_again():
     await flow.assert_held(partial(body, "tell"), "where it had called the step 'report'")
 
 
+@pytest.mark.parametrize("name", ["mail-{at}", "mail-{each}"])
+async def test_the_hold_of_a_loop_over_a_set_says_to_sort_it(name):
+    async def body(order):
+        for at, each in enumerate(order):
+            await step(name.format(at=at, each=each), flow.do, each)
+        await sleep("pause", 1)
+
+    await (flow := Flow()).begin(partial(body, "ab"))
+    await flow.assert_held(partial(body, "ba"), "sort.*set")
+
+
 async def test_local_counts_the_attempts_and_holds_a_step_that_is_named_after_them():
     async def body():
         attempts.append(number := current_job().attempt)
@@ -216,6 +227,65 @@ async def test_old_code_may_pass_a_patch_whose_step_has_failed():
         await attempt(partial(body, True), flow.store)
     await flow.begin(partial(body, False))
     await attempt(partial(body, True), flow.store)
+
+
+@pytest.mark.parametrize("rest", ["publish sleep:pause", "map:publish", "gather"])
+@in_virtual_time
+async def test_old_code_may_pass_a_stored_patch_whose_step_was_interrupted(rest):
+    async def body(is_new):
+        listener = asyncio.create_task(verdict.wait(timeout=DAY))
+        await step("draft", flow.do, "draft")
+        if is_new and await patched("check"):
+            await step("check", asyncio.sleep, 60)
+        if rest == "gather":
+            await asyncio.gather(step("publish", flow.do, "publish"))
+        await flow.sequence(rest.replace("gather", "mail sleep:pause"))()
+        listener.cancel()
+
+    flow = Flow()
+    run = asyncio.create_task(run_once(partial(body, True), flow.store))
+    await asyncio.wait([run], timeout=30)
+    run.cancel()
+    await asyncio.wait([run])
+    assert b'"patched":true' in flow.store["checkpoint"]
+    with pytest.raises(_Suspend):
+        await run_once(partial(body, False), flow.store)
+    await attempt(partial(body, True), flow.store)
+    assert flow.calls.count("publish") == 1
+    assert b'"step":"check"' not in flow.store["checkpoint"]
+
+
+async def test_a_branch_of_old_code_does_not_give_up_the_patch_of_an_open_wait():
+    async def body(is_new):
+        if is_new and await patched("pause"):
+            await sleep("pause", 1)
+        listener = asyncio.create_task(verdict.wait(timeout=DAY))
+        await step("publish", flow.do, "publish")
+        listener.cancel()
+
+    await (flow := Flow()).begin(partial(body, True))
+    with pytest.raises(Fail, match="where it had called the sleep 'pause'"):
+        await attempt(partial(body, False), flow.store)
+    await attempt(partial(body, True), flow.store)
+    assert flow.calls == ["publish"]
+
+
+@in_virtual_time
+async def test_a_patch_keeps_its_value_if_a_branch_makes_a_new_call_before_it():
+    async def body():
+        branch = asyncio.create_task(step("slow", asyncio.sleep, 40))
+        await asyncio.sleep(1)
+        values.append(await patched("check"))
+        await step("check", asyncio.sleep, 60)
+        await branch
+
+    store, values = {}, []
+    for kill_s in (30, 50, None):
+        run = asyncio.create_task(run_once(body, store))
+        await asyncio.wait([run], timeout=kill_s)
+        run.cancel()
+        await asyncio.wait([run])
+    assert values == [True] * 3
 
 
 @pytest.mark.parametrize(("sent_s", "has_slept"), [(5, False), (10, True)])

@@ -1,11 +1,12 @@
 """`retrying`: a step tries again before its task's function sees the error."""
 
 import asyncio
+from functools import partial
 from types import SimpleNamespace
 
 import pytest
 
-from gaia_grpc.app import retrying, step
+from gaia_grpc.app import retrying, sleep, step
 from gaia_grpc.client import Fail, Pause, Release, Retry, current_job
 from tests.client.test_typed_failures import in_except
 from tests.client.test_typed_second_runs import run_once
@@ -111,6 +112,59 @@ async def test_a_stopping_worker_does_not_wait_for_the_next_try():
     with pytest.raises(Release):
         await run_once(lambda: step("ask", retrying(model.ask), "why"), {}, stop_after_s=1.5)
     assert (model.delays_s, round(clock() - start_s)) == ([], 2)
+
+
+@in_virtual_time
+async def test_a_step_inside_a_running_step_keeps_its_delays_while_the_worker_stops():
+    async def agent():
+        await step("ask", retrying(model.ask), "why")
+
+    model = Model(Retry(after=5), Retry(after=5))
+    await run_once(lambda: step("agent", agent), {}, stop_after_s=1.5)
+    assert model.delays_s == [5, 5]
+
+
+@in_virtual_time
+async def test_it_may_be_inside_a_partial():
+    async def body():
+        assert await step("ask", partial(retrying(model.ask), "why")) == ("why", 2)
+
+    model = Model(OSError(), writes=True)
+    await attempt(body, store := {})
+    assert store["output"] == "try 2. "
+
+
+@pytest.mark.parametrize("error", [Fail(), Pause(), Retry(from_start=True)], ids=type)
+@in_virtual_time
+async def test_an_error_from_a_task_group_allows_no_further_try_either(error):
+    model = Model(ExceptionGroup("tools", [OSError(), error]))
+    with pytest.raises(type(error)):
+        await attempt(lambda: step("ask", retrying(model.ask), "why"))
+    assert model.delays_s == []
+
+
+@in_virtual_time
+async def test_no_further_try_begins_once_the_function_has_failed():
+    async def refuse():
+        await asyncio.sleep(1)
+        raise Fail("no consent")
+
+    model = Model(Retry(after=30))
+    with pytest.raises(Fail, match="no consent"):
+        await attempt(lambda: asyncio.gather(step("ask", retrying(model.ask), "why"), refuse()))
+    assert model.delays_s == []
+
+
+@in_virtual_time
+async def test_a_timeout_ends_the_wait_for_the_next_try():
+    async def body():
+        with pytest.raises(TimeoutError):
+            await asyncio.wait_for(step("ask", retrying(model.ask), "why"), 10)
+        await sleep("pause", 1)
+
+    model = Model(Retry(after=30))
+    await attempt(body)
+    assert model.delays_s == []
 
 
 @pytest.mark.parametrize("writes", [False, True])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 import sys
 from collections.abc import Awaitable, Callable, Coroutine
+from functools import partial
 from typing import Any, ParamSpec, TypeVar, overload
 
 from gaia_grpc.client._handlers._threads import in_thread
@@ -37,9 +38,12 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
     if not callable(function):
         raise misuse(f"write step(name, function, *arguments); {ONE_CHILD}")
 
-    tries = function if isinstance(function, Retrying) else None
-    if tries is not None:
-        function = tries.function
+    tries = None
+    if isinstance(function, Retrying):
+        tries, function = function, function.function
+    elif isinstance(function, partial) and isinstance(function.func, Retrying):
+        tries = function.func
+        function = partial(tries.function, *function.args, **function.keywords)
 
     async def call() -> Any:
         if inspect.iscoroutinefunction(function):

@@ -83,19 +83,19 @@ class Fit:
             return None
         if (order.has_new_outcome and journal.has_steps) or (order.is_unmarked > in_any_journal):
             return None
-        if not await self._children_ahead():
+        if not await self.children_ahead():
             return None
         if self._children.has_short_keys:  # 0.7.0 stored no failures, so such a step runs again
             return None
         requeued_ms, waited_ms = await self._children.last_requeue_and_wait_ms()
         await let_branches_run()
-        for child in await self._children_ahead():
+        for child in await self.children_ahead():
             end_ms = math.inf if is_map and child.task_type != WAIT_TYPE else waited_ms
             if requeued_ms < child.create_time.ToMilliseconds() <= end_ms:
                 return _describe_child(child.idempotency_key)
         return None
 
-    async def _children_ahead(self) -> list[task_pb2.Task]:
+    async def children_ahead(self) -> list[task_pb2.Task]:
         """An older child has followed other outcomes: before a retry, or a requeue of a child.
 
         An open wait proves no progress, since a branch of a held run may have begun it.

@@ -12,6 +12,7 @@ Each is a line of JSON in the task's checkpoint. This is a stored format:
     in, at, beside the place in the order; see `Entry`
     expected       false if the function may no longer make the call
     compared       false if the run after a failure has not made the call, so later runs may skip it
+                   (of a patch: code without it has passed its place, so it is decided again)
     seen           false if its run had ended before its turn, and no later run has got to it
     children       of a retry, the number of children that the flow had then
     discarded      of a retry, the number of children before the last `Retry(from_start=True)`
@@ -236,6 +237,22 @@ def _is_cancelled_branch(entry: Entry) -> bool:
     return entry.kind == Kind.CANCELLED and entry.beside is not None
 
 
+def _last_patches(entries: list[Entry]) -> dict[str, Entry]:
+    """Returns the function's own true patches that no outcome follows, by their names.
+
+    Code without such a patch is not held at its place. An unexpected one follows a repeated call.
+    """
+    found = {}
+    for entry in reversed(entries):
+        if not entry.is_expected or entry.parent or entry.kind in (Kind.RETRY, Kind.TRIES):
+            continue
+        if entry.kind != Kind.PATCH:
+            break
+        if entry.is_own and entry.is_compared and entry.content["patched"]:
+            found[entry.name.removeprefix(PATCH_PREFIX)] = entry
+    return found
+
+
 class Journal:
     """Changes stay in memory until `save`. New entries are appended; other changes replace all."""
 
@@ -248,6 +265,7 @@ class Journal:
         """Patches on which only a step in flight depends; see `add_patch`."""
         self._recent_patches: list[Entry] = []
         """Such patches that are saved, if only failures have followed them."""
+        self._new_patches: set[Entry] = set()
         self._tries: dict[str, Entry] = {}
         self._entries: list[Entry] = []
         self._by_parent: defaultdict[str | None, list[Entry]] = defaultdict(list)
@@ -257,6 +275,8 @@ class Journal:
         self.discarded_children = 0
         self.refusal: str | None = None
         self._read(claim.task.checkpoint)
+        self.unasked_patches = _last_patches(self._entries)
+        """Those that older code may pass, until the function asks for them."""
         self._earlier_failures = {each for each in self._entries if each.kind in FAILURES}
         self.is_foreign = bool(claim.task.checkpoint) and not self._entries
         """Whether the checkpoint is from `job.checkpoint`."""
@@ -283,7 +303,8 @@ class Journal:
             self.discarded_children = entry.content.get("discarded", 0)
             self.refusal = entry.content.get("refusal")
         elif entry.kind == Kind.PATCH:
-            self.patches[entry.name.removeprefix(PATCH_PREFIX)] = entry.content["patched"]
+            if entry.is_compared:
+                self.patches[entry.name.removeprefix(PATCH_PREFIX)] = entry.content["patched"]
         elif entry.kind == Kind.TRIES:
             self._tries[entry.name.removeprefix(TRIES_PREFIX)] = entry
         else:
@@ -309,19 +330,26 @@ class Journal:
         if entry.kind != Kind.MAP:
             self._version += 1
 
-    def add_patch(self, name: str, value: bool, *, is_alone: bool) -> None:
+    def add_patch(self, name: str, value: bool, *, is_own: bool, is_alone: bool) -> None:
         """It is saved before the next step or wait, which may depend on it.
 
         But if no other call is open, True is saved only with the next outcome. Until then older
         code may pass this place, and the new code must then get False.
         """
         self._claim.has_steps = True
-        entry = Entry(Kind.PATCH, PATCH_PREFIX + name, {"patched": value})
-        if value and is_alone:
+        entry = Entry(Kind.PATCH, PATCH_PREFIX + name, {"patched": value}, is_own=is_own)
+        self._new_patches.add(entry)
+        if value and is_own and is_alone:
             self.patches[name] = True
             self._tentative.append(entry)
         else:
             self.append(entry)
+
+    def keep_patch(self, name: str) -> None:
+        """The function asks for it, perhaps only after a branch has made a new call."""
+        if (entry := self.unasked_patches.pop(name, None)) and not entry.is_compared:
+            entry.is_compared = True
+            self.note_edit()
 
     def _confirm_patches(self) -> None:
         patches, self._tentative = self._tentative, []
@@ -348,8 +376,9 @@ class Journal:
 
     def stop_comparing(self, entries: list[Entry]) -> None:
         for entry in entries:
-            entry.is_compared = False
-            self.note_edit()
+            if entry.is_compared:
+                entry.is_compared = False
+                self.note_edit()
 
     def include_maps(self) -> None:
         """Makes the next `save` send the new entries even if all are those of maps."""
@@ -359,8 +388,11 @@ class Journal:
             self._version += 1
 
     def move(self, entry: Entry, *, before: Entry) -> None:
-        self._entries.remove(entry)
-        self._entries.insert(self._entries.index(before), entry)
+        """The new patches that have led to this outcome stay before it."""
+        start, end = self._entries.index(before), self._entries.index(entry)
+        for each in [*filter(self._new_patches.__contains__, self._entries[start:end]), entry]:
+            self._entries.remove(each)
+            self._entries.insert(self._entries.index(before), each)
         self.note_edit()
 
     def withdraw(self, entry: Entry) -> None:

@@ -18,13 +18,13 @@ from gaia_grpc.client._worker._hold import Hold
 
 LEFT_PATH = (
     "the function %s where it had called %s. Roll the code back, or guard the change with "
-    "`patched`. If the code is unchanged, read clocks, flags and databases in steps, and keep "
-    "job.attempt out of names. If it raises a child's error after a step, write "
-    "`raise Retry(str(error)) from error`"
+    "`patched`. If the code is unchanged, read clocks, flags and databases in steps, loop over "
+    "sorted(a_set), and keep job.attempt out of names. If it raises a child's error after a step, "
+    "write `raise Retry(str(error)) from error`"
 )
 MOVED_ARGUMENT = (
-    "an argument has moved between the step %r and the step %r. Compute the list in a step, or "
-    "name each step after its item. To exclude an argument, bind it with functools.partial"
+    "an argument has moved between the step %r and the step %r. Compute the list in a step, and "
+    "sort a set. To exclude an argument, bind it with functools.partial"
 )
 LOST_CHANGE = (
     "the step %r gets an argument without the change that the stored step %r had made to it. Let "
@@ -38,7 +38,7 @@ START_OVER = "To start over, cancel the task and run `gaia tasks requeue --from-
 
 
 class Path:
-    """Each method returns what ends the run, or None if it may continue."""
+    """Each `at_` method returns what ends the run, or None if it may continue."""
 
     def __init__(self, journal: Journal, order: Order, fit: Fit) -> None:
         self._journal, self._order, self._fit = journal, order, fit
@@ -74,6 +74,9 @@ class Path:
     async def at_new_step(self, call: Call, arguments: Arguments) -> Hold | None:
         if is_replaying := self._order.is_replaying or any(self._order.expected_ahead()):
             await let_branches_run()  # the other steps of a `gather` show their arguments
+        is_at_patch = self._journal.unasked_patches and not any(self._order.expected_ahead())
+        if is_at_patch and (hold := await self.at_new_own_call(call)):
+            return hold  # even a branch must not overtake the open wait of a patch
         if (hold := self._compare(call, arguments, None)) is not None or not is_replaying:
             return hold
         if arguments.has_data and (twin := await self._order.uncalled_twin(arguments.checksums)):
@@ -89,6 +92,16 @@ class Path:
         if (other := self.arguments.step_of_lost_change(arguments, line)) is not None:
             return _hold(LOST_CHANGE % (call.name, other))
         return None
+
+    async def pass_patches(self, call: Call) -> bool:
+        """Gives up the unasked patches if this new call lies beyond all that is stored."""
+        patches = self._journal.unasked_patches
+        if not patches or (self._order.is_replaying and not call.is_own):
+            return False
+        if await self._fit.children_ahead():  # they may be patched calls
+            return False
+        self._journal.stop_comparing([*patches.values()])
+        return True
 
     def at_missing_cancellation(self, call: Call) -> Hold | None:
         """The step would run again, although the function has reacted to its failure."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import inspect
 import random
-import threading
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -31,8 +30,7 @@ class Retrying:
 
     def delay_s(self, error: Exception, tries: int) -> float | None:
         """Returns the wait after so many failed tries; None if there is no further one."""
-        is_final = isinstance(error, Fail | Release) or getattr(error, "from_start", False)
-        if tries >= self.attempts or is_final or not isinstance(error, self.on):
+        if tries >= self.attempts or _is_final(error) or not isinstance(error, self.on):
             return None
         if (asked_s := _asked_delay_s(error)) is not None:
             return asked_s if asked_s <= LONGEST_DELAY_S else None
@@ -64,11 +62,17 @@ class Retrying:
         return await self.repeat(call)
 
 
-async def sleep_unless(stopping: threading.Event, delay_s: float) -> None:
-    """A coroutine can only look at an event for threads."""
-    while delay_s > 0 and not stopping.is_set():
+async def sleep_unless(is_over: Callable[[], bool], delay_s: float) -> None:
+    """It polls, since a worker's stop is an event for threads."""
+    while delay_s > 0 and not is_over():
         await asyncio.sleep(min(delay_s, 1))
         delay_s -= 1
+
+
+def _is_final(error: Exception) -> bool:
+    if isinstance(error, ExceptionGroup):
+        return any(map(_is_final, error.exceptions))
+    return isinstance(error, Fail | Release) or (isinstance(error, Retry) and error.from_start)
 
 
 def _asked_delay_s(error: Exception) -> float | None:
