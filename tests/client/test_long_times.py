@@ -47,6 +47,8 @@ TIMER_PHRASES = {
     "_refusals.CONFIRM_S": "last retry",
     "_reports.MAX_ROOM_PAUSE_S": "a result that finds no room",
     "_children.FULL_QUEUE_DELAY_S": "a flow waits",
+    "_hold.DELAY_S": "a held task",
+    "_retrying.LONGEST_DELAY_S": "two tries",
     "_order.MAX_CALL_WAIT_S": "a replay waits",
     "_check.REPLAY_TIMEOUT_S": "a check replays",
     "worker.GRACE_S": "after SIGTERM",

@@ -40,6 +40,7 @@ async def read_set(client: Client, request: Request, names: Names) -> dict[str, 
     found = await _read(request, partial(reader, as_bank=request.flag("bank")))
     return {
         "title": found.title,
+        "decimal_comma": found.decimal_comma,
         "questions": plain_all(found.questions),
         "lines": found.lines,
         "left_out": [asdict(each) for each in found.left_out],
