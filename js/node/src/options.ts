@@ -2,8 +2,8 @@
 export function checkOptions(call: string, options: unknown, known: readonly string[]): void {
   const given = options ?? {};
   const takes = `it takes ${known.join(", ")}`;
-  // A bare AbortSignal or Date has no keys, and would pass for no options.
-  if (Object.prototype.toString.call(given) !== "[object Object]")
+  // A bare AbortSignal has no keys, and would pass for no options.
+  if (typeof given !== "object" || given instanceof AbortSignal)
     throw new TypeError(`${call} needs an object of options; ${takes}`);
   for (const [name, value] of Object.entries(given)) {
     if (value === undefined || known.includes(name)) continue;
