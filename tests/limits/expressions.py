@@ -17,6 +17,7 @@ IN_PYTHON = {
     "[^]": r"[\s\S]",
     r"\p{L}": r"\w",
     r"\p{N}": r"\d",
+    r"\p{Nd}": r"\d",
     r"\p{M}": "\u0300",
 }
 """What Python spells otherwise than JavaScript, or what stands in for it."""

@@ -218,6 +218,8 @@ async def test_a_retry_restarts_the_loser_of_a_race_only_if_no_step_has_followed
 
     @rig.app.flow("trip")
     async def trip(_: None) -> None:
+        if not is_undone:
+            began.clear()  # or the retry could cancel the step before it begins
         work = asyncio.create_task(step("book", book))
         await began.wait()
         await stop.wait(timeout=DAY_S)
