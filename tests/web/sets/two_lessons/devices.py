@@ -80,7 +80,7 @@ class Chromium:
         entry, cards = self.page.locator(".earlier button"), self.page.locator(".closed .card")
         await expect(entry).to_have_text(re.compile(f"^Ice{' New' * has_news} +[0-3]/3$"))
         await entry.click()
-        await expect(cards.filter(has_text="Your answer")).to_have_text(list(map(card_of, last)))
+        await expect(cards.filter(has_text="Your answer:")).to_have_text(list(map(card_of, last)))
 
     async def check_lacks(self, texts):
         """Looks at each question, and into the storage."""
