@@ -150,7 +150,7 @@ class LogStream(Protocol):
         ...
 
     async def fence_snapshots(self, index: int) -> None:
-        """From now on, the servers take no part of a snapshot from before `index`."""
+        """Makes the servers refuse every part of a snapshot from before `index`."""
         ...
 
     async def fill_snapshots(self, size_bytes: int) -> None:

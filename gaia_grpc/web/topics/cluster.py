@@ -25,7 +25,7 @@ STATUS_TIMEOUT_S = 2.0
 
 
 class PeersFeed(Feed):
-    """What `gaia status` shows to the client's token.
+    """The peers, as `gaia status` shows them to the client's token.
 
     `peers` has the status of each peer by its client address, or `error`; `same_data` says whether
     its data is that of the leader.

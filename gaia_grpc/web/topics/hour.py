@@ -31,7 +31,7 @@ class _Step:
     metrics: int = 0
     waiting: int = 0
     reigns: list[dict[str, Any]] = field(default_factory=list)
-    """Who led from when; the id is empty while nobody leads."""
+    """Each leader with its start time; the id is empty while nobody leads."""
 
 
 class Hour:

@@ -48,7 +48,7 @@ class OpenWaits:
         self._search: asyncio.Task[Fail | None] | None = None
         self._searched = asyncio.Event()
         self._limited: asyncio.Future[dict[object, bool]] | None = None
-        """What `_awaited` is about to find, for the maps that begin together."""
+        """The coming result of `_awaited`, for the maps that begin together."""
         self._function_in_io: str | None = None
         """The name of the function in which the last search has found I/O."""
         self.has_stalled_branch = False

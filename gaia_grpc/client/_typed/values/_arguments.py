@@ -24,7 +24,7 @@ from zlib import crc32
 from pydantic import BaseModel
 
 LONG_LIST = 8
-"""Of a longer one only the ends count, since a chat may pass its whole history to each step."""
+"""Only the ends of a longer list count, since a chat may pass its whole history to each step."""
 _DIGITS = re.compile(r"\d+")
 
 
