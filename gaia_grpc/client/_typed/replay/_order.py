@@ -24,7 +24,7 @@ MAX_CALL_WAIT_S = 60.0
 MARGIN_S = 2.0
 """By this much, code outside steps may be slower than in the earlier run."""
 UNEXPECTED_CALL_WAIT_S = 0.05
-TWIN_SLICE_S = 0.05
+POLL_S = 0.05
 WAIT_SLICES = 20
 """A wait has slices, so that a blocked event loop uses up only one of them."""
 MAX_MOVES = 10
@@ -183,19 +183,19 @@ class Order:
         is_uncalled = entry in self._uncalled.get(entry.name, ())
         return is_uncalled and entry.is_expected and entry.is_compared
 
-    async def uncalled_twin(self, checksums: list[int]) -> Entry | None:
+    async def uncalled_like(self, checksums: list[int]) -> Entry | None:
         """Returns a stored step with this function and these arguments, if no branch calls it.
 
         It decides before `_makes_a_call` would give that step up.
         """
-        for twin in [each for each in self._queue if each.content.get("call") == checksums]:
-            slices = limit = (min(twin.at_s or 0, MAX_CALL_WAIT_S) + MARGIN_S / 2) / TWIN_SLICE_S
-            while self._is_due(twin) and twin.at_s is not None and not self.is_closed:
+        for stored in [each for each in self._queue if each.content.get("call") == checksums]:
+            slices = limit = (min(stored.at_s or 0, MAX_CALL_WAIT_S) + MARGIN_S / 2) / POLL_S
+            while self._is_due(stored) and stored.at_s is not None and not self.is_closed:
                 if slices <= 0:
-                    return twin
+                    return stored
                 head = self._call_of(self._queue[0])
                 slices = limit if head and not self._missing_calls() else slices - 1
-                await asyncio.sleep(TWIN_SLICE_S)
+                await asyncio.sleep(POLL_S)
         return None
 
     def is_unseen(self, call: Call) -> bool:

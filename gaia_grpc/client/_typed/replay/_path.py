@@ -79,8 +79,8 @@ class Path:
             return hold  # even a branch must not overtake the open wait of a patch
         if (hold := self._compare(call, arguments, None)) is not None or not is_replaying:
             return hold
-        if arguments.has_data and (twin := await self._order.uncalled_twin(arguments.checksums)):
-            return _left_path(_calls(call), describe_entry(twin))
+        if arguments.has_data and (stored := await self._order.uncalled_like(arguments.checksums)):
+            return _left_path(_calls(call), describe_entry(stored))
         await asyncio.sleep(0)  # one of those steps may be about to hold the run
         return None
 
