@@ -1,4 +1,8 @@
 // The script tag: /sdk/v1/gaia.js. It defines `Gaia`, and `gaia`, the app of the page's student.
+//
+// A tag without a pass that replaces one with `data-pass` signs the student out. After one with
+// `data-pass-url`, that URL is asked again. The tag also works with `type="module"`, and before or
+// after a hash router.
 
 import { addressAtLoad, keepPass, keptPass, takePass } from "./address.js";
 import { type App, connect, type Options } from "./app.js";
