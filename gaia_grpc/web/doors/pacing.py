@@ -2,6 +2,10 @@
 
 Most of a call's cost belongs to its request and to its write to the log. So calls that arrive
 together cost less, and fewer calls cost much less.
+
+Under load, a call without an `error`, `hesitation` or `help` waits for up to 70 ms. `SubmitAnswer`
+waits for up to 100 ms, unless it sets a timeout of 10 s or less. If delays are turned off,
+responses have no `Gaia-Turn`.
 """
 
 from __future__ import annotations
