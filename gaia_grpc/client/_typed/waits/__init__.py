@@ -1,6 +1,7 @@
 """Starts and reads the children, sleeps, signals and messages that a flow waits for.
 
 _children.py   starts and cancels the children of a flow, and reads their outcomes
+_requests.py   keeps the order of those requests, and merges those of concurrent calls
 _mailboxes.py  how far a run has read each mailbox
 _limits.py     warns before a flow reaches a limit
 _timers.py     finds the timers of asyncio around a wait, and I/O beside it
