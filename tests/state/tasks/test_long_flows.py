@@ -3,7 +3,7 @@
 import pytest
 
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, WHOLE_FLOWS_LEVEL
+from gaia_grpc.state.base.commands import ADDED_SIGNAL_LEVEL, CONVERSATION_LEVEL, WHOLE_FLOWS_LEVEL
 from tests.state.snapshot_checks import rest_of, restored, whole
 from tests.state.tasks.small_queue import LARGE
 from tests.state.tasks.test_signals import DAY_MS, HOUR_MS, WaitLog
@@ -96,6 +96,39 @@ def test_an_early_signal_wakes_only_a_flow_that_may_have_missed_it(log):
     assert log.suspend(log.take("flow")) == "BLOCKED"
     log.send(flow.task_id, signal="later")
     assert log.state(flow.task_id) == "BLOCKED"
+
+
+@LEVELS
+@pytest.mark.parametrize("has_map", [False, True])
+def test_a_signal_that_new_code_may_await_wakes_a_flow_but_restores_no_retries(is_new, has_map):
+    log = WaitLog(("task.retry_base", "0ms"), level=ADDED_SIGNAL_LEVEL - (not is_new))
+    log.fail(log.begin())
+    flow = log.take("flow")
+    start_map(log, flow, "part") if has_map else log.add_wait(flow)
+    assert log.suspend(flow) == "BLOCKED"
+    log.send(flow.task_id, signal="added")
+    assert log.state(flow.task_id) == ("PENDING" if is_new else "BLOCKED")
+    assert log.explain(flow.task_id).task.retry_count == 1
+    log.check_snapshots()
+
+
+def test_a_backlog_of_messages_wakes_a_flow_once():
+    log = WaitLog(level=ADDED_SIGNAL_LEVEL)
+
+    def state_after(message_id):
+        body = {"task_id": flow.task_id, "mailbox": "chat", "message_id": message_id}
+        log.do(send_signal={**body, "value": b"1"})
+        return log.state(flow.task_id)
+
+    log.add_wait(flow := log.begin())
+    log.suspend(flow)
+    assert state_after("read") == "PENDING"
+    log.do(add_wait=log.held(flow := log.take("flow"), mailbox="chat", duration_ms=DAY_MS))
+    log.suspend(flow)
+    assert log.suspend(log.take("flow")) == "BLOCKED"
+    assert state_after("first") == "PENDING"
+    log.suspend(log.take("flow"))
+    assert [state_after("second"), state_after("third")] == ["BLOCKED"] * 2
 
 
 def test_a_later_end_of_a_map_does_not_hide_that_of_a_wait(log):

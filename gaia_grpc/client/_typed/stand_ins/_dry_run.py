@@ -6,16 +6,10 @@ import asyncio
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 
-from gaia.task.v1.task_pb2 import TASK_STATE_BLOCKED, TASK_STATE_COMPLETED, NewTask, Task
+from gaia.task.v1.task_pb2 import TASK_STATE_COMPLETED, NewTask, Task
 
 from gaia_grpc.client._typed.stand_ins._local import LocalClaim
 from gaia_grpc.client._typed.waits._children import Children, Wait, group_of
-from gaia_grpc.client.jobs import _Suspend
-from gaia_grpc.client.task_results import FINISHED
-
-ADDS_TO_WAIT = (
-    "it adds the %s %r to an open wait, which that can't end; guard the change with `patched`"
-)
 
 
 class DryClaim(LocalClaim):
@@ -84,16 +78,6 @@ class DryChildren(Children):
 
     async def start(self, specs: Sequence[NewTask]) -> None:
         pass
-
-    async def wait(self, wait: Wait, duration_s: float) -> list[Task] | _Suspend:
-        """No worker runs a blocked flow, so the cluster would not learn of what is added here."""
-        await self.read_once()
-        name, child = wait.signal or wait.mailbox, self.with_key(wait.key)
-        if name and self.claim.task.state == TASK_STATE_BLOCKED:
-            is_open_sleep = child and wait.sleep and child.state not in FINISHED
-            if not child or (is_open_sleep and await self._payload(child) != name.encode()):
-                self.doubt = ADDS_TO_WAIT % ("signal" if wait.signal else "mailbox", name)
-        return await super().wait(wait, duration_s)
 
     async def add_wait(self, wait: Wait, duration_s: float) -> None:
         pass
