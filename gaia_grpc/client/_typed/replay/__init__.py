@@ -3,7 +3,10 @@
 docs/background/replay.md follows one flow through its runs, and lists the invariants.
 
 _function.py     a task's function as the handler of a worker
-_run.py          one run of that function, with its steps and maps
+_run.py          one run of that function; the next three are its parts
+_steps.py        replays a step, or runs and stores it
+_waits.py        returns a map, sleep, signal or message, or ends the run
+_calls.py        the start, turn and end of each such call
 _step_call.py    the call of a step, and its output and cost
 _journal.py      stores their outcomes in the checkpoint
 _order.py        gives each run these outcomes in the same order
