@@ -38,6 +38,7 @@ Item = TypeVar("Item")
 StreamMethod = Callable[[Peer], grpc.aio.UnaryStreamMultiCallable[Request, Response]]
 
 MAX_OVERDUE_S = 6.0
+"""If a progress message is later than this, the watch resumes at another peer."""
 
 
 def silence_after(interval_s: float) -> float:

@@ -1,4 +1,8 @@
-"""Writes CSV that a spreadsheet opens as it is meant: accents stay, and no text is a formula."""
+"""Writes CSV that a spreadsheet opens as it is meant: accents stay, and no text is a formula.
+
+A `'` precedes any text that a spreadsheet would execute or convert. This also applies after a
+semicolon, tab or line break, because some spreadsheets start a new cell there.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,21 @@
 
 Its models drop most signs, accents, endings, small words and the order of words. A rule speaks
 against a verdict if the answer differs in one of these from the texts that the verdict rests on.
+
+"Correct" is blocked if the answer:
+
+- differs from the correct answers in its numbers, symbols, units, negations or accents;
+- is a correct answer with one or two new words, one word replaced, or its words in another order;
+- is a short correct answer with one word missing;
+- contains any new word, where the question asks for a single word.
+
+"Wrong" is blocked if the answer:
+
+- contains a symbol that no known answer contains;
+- differs from a known answer only in a symbol, a negation or an accent;
+- may be the correct result in another format, such as `16,000`, `16k` or `10/2`;
+- contains a new form of a short word from a reference, such as `density` for `dense`;
+- contains new words, and resembles no wrong answer.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 `text.py` keeps what makes texts alike, and drops the rest. Here only case, spaces and the form of a
 decimal are given up. A character that no list names stays, as a sign.
+
+`0,5` equals `.50`. These pairs are not equal: `1/2` and `0.5`; `1 2` and `12`; `(2,1)` and
+`(2,10)`; `5 mW` and `5 MW`. Nor are `1,500` and `1500`, because the meaning of the comma depends on
+the language.
 """
 
 from __future__ import annotations

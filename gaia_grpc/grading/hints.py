@@ -2,6 +2,9 @@
 
 Nothing tells which part of a right answer is its result. So a hint may have no part of it that the
 question does not have too, and none at all if the result may be in the question.
+
+Nor may a hint have a new number where a right answer has one, most of another student's answer, a
+link, or more than 300 characters.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""A follower's side of replication (5.3): check, append, learn the commit index, answer."""
+"""A follower's side of replication (5.3): check, append, learn the commit index, answer.
+
+A follower on a rolled-back disk lacks entries that it once acknowledged. It logs
+`went_back_in_time`, and `caught_up` when it has them again. Until then, even across a restart, it
+is not healthy, is part of no quorum, and does not vote. It could never catch up without a leader,
+so after 5 s without one it votes for a peer that has all the entries that it lost. Only the leader
+that received the acknowledgements detects a rollback, and a forgotten vote is never detected.
+"""
 
 from __future__ import annotations
 

@@ -41,7 +41,7 @@ gives a new cluster its first ones. A duration has one of the units `ms`, `s`, `
 
 The defaults are those of a new cluster. *Level* is the
 [feature level](../operators/upgrade.md#feature-levels) from which a cluster has the setting. The
-detector's *confidence* is the [risk](../background/detector.md).
+detector's *confidence* is the [risk](../background/alerts.md#risk).
 """
 PEER = """\
 ## Configuration of a peer

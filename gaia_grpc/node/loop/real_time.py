@@ -6,6 +6,8 @@ applied. A regular check finds the outages that the own clock has missed.
 
 A cluster that was restored from a backup of a lower feature level is raised to this one first, so
 that no client gets a number of the old range.
+
+On JetStream, the NATS server and a majority of the running peers must both have reached the time.
 """
 
 from __future__ import annotations

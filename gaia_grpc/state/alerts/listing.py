@@ -7,6 +7,21 @@ rule. It applies to apps that have sent a right answer, while `alert.weigh_answe
   a pattern too, and keeps it if she gives up. Only a new error or hint sets a floor.
 - A pattern that right answers outweigh is LOW, or becomes LOW when they arrive.
 - After a teacher has closed an alert, only later answers count, for the length of the cooldown.
+
+Further rules:
+
+- The rule doesn't apply to `asked_for_help` or with the models `math-1` and `default-1`.
+- An alert falls to LOW 5 to 15 s after the rule has ceased to hold.
+- In a run of wrong answers, each metric counts once, whatever its value. Answers of one batch and
+  time, as on a worksheet, count in their order.
+- A pattern takes over the `struggle` alert of a listed student.
+- One alert can list a student several times. The seat's age, the escalation and the lesson's record
+  count from the last listing, so listings of under 2 minutes are never escalated.
+- Only 10 right answers outweigh `performance_degradation`.
+- The severity by risk counts one level higher for a failing student, and at most LOW for any other.
+- Once an app's base rate rests on 100 outcomes, a push needs a risk of 0.20, and a critical alert
+  one of 0.30.
+- The risk of a listed alert is checked every 5 s. A change of 15 % causes an UPDATED event.
 """
 
 from __future__ import annotations

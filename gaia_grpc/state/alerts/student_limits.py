@@ -3,6 +3,11 @@
 Both outlast an alert, so they are kept in the windows, and are deleted with them. Requests for help
 have rules of their own. Below feature level 30, the limit is that of one app, and each alert has
 only its own mute.
+
+A higher severity is pushed again only if the last push is a minute old. After a snooze or an
+intervention, the mute also covers the student's later alerts, until a teacher has closed the open
+ones. Limit and mute end with the lesson. When a snooze expires, a pushed alert that has listed the
+student throughout is pushed again.
 """
 
 from __future__ import annotations

@@ -5,6 +5,16 @@ teacher who marks a pile at once must not make a burst of errors. When the mark 
 is taken back. So all that is made of metrics follows the marks, and has no rules of its own.
 
 Below feature level 21 only an answer's first mark becomes a metric, and stays.
+
+An alert that depended on a changed mark is removed from the lesson's record, unless a teacher went
+to the student. If it has already ended, it is removed only if no teacher closed it and its basis is
+gone: no run of wrong answers remains, or the student has fewer than 3 errors in that lesson. The
+alert log keeps it.
+
+The alert `wrong_answers` is for answers that come too slowly for the other patterns, so three
+within 60 s don't raise it. Nor do choices and numbers among 5 or more right answers. It does not
+open after the teacher has ended the lesson. It ends when a later answer is correct, when a mark is
+corrected, or when the first of its three answers is 15 minutes old.
 """
 
 from __future__ import annotations

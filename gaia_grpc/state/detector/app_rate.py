@@ -9,6 +9,9 @@ the outcome. Two numbers follow the outcomes of an app:
 Early outcomes move both more than later ones. Both are bounded and whole millionths, because they
 are part of the snapshot. The record also holds what the app sends: an app that sends no hints, or
 no wrong answers, says nothing by their absence.
+
+A silent student's risk returns to the base rate. Once the last answer or hint is 5 minutes old, the
+risk counts as below every exit threshold, so the model's alert ends within `alert.exit_after`.
 """
 
 from __future__ import annotations

@@ -13,6 +13,8 @@ them, critical needs three or a long streak. An alert that stays high for
 This is the severity that the model proposes. alerts/episodes.py combines it with the patterns. The
 owner calls `step` at each evaluation, and at multiples of 5 s of the timeline's clock while
 `next_check_ms` asks for it.
+
+The groups are many wrong answers, hints, and no right answer for a minute.
 """
 
 from __future__ import annotations

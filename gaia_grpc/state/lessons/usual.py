@@ -3,6 +3,10 @@
 In a lesson it is part of the student's window (windows/level.py). It moves here when the window is
 dropped, and back with the next batch. It stays for `lesson.retention` after the last batch. Alerts
 show it to teachers, so each classroom has its own.
+
+The rate is the mean of the student's past 5-minute windows. Up to 100,000 rates are kept, and the
+least recently used go first. Without records of lessons, a rate is deleted after 15 minutes, and
+the estimates are slightly worse than the measured ones.
 """
 
 from __future__ import annotations

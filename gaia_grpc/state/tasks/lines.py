@@ -5,6 +5,8 @@ it comes after all that competed before it. So lines take turns, however long an
 turn given at the enqueue would not do: the age of a long line would outrank it.
 
 Within a line, a child has the place of its root. That changes no turn of another line.
+
+A task that is released or retried is placed directly behind the head.
 """
 
 from __future__ import annotations

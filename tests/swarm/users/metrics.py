@@ -21,7 +21,7 @@ class Metrics(Names):
     def has_endless_episodes(self):
         """Returns whether an exit threshold is so low that a silent student stays above it.
 
-        A replayed timeline then evaluates each 5 s of a gap, as docs/background/detector.md says.
+        A replayed timeline then evaluates each 5 s of a gap.
         Each entry is bounded, but a gap of years would look like an endless loop.
         """
         names = (f"detector.{each}_exit" for each in ("low", "medium", "high", "critical"))

@@ -1,6 +1,18 @@
 """The four promises. Each function judges one claim, which has passed another job in the queue.
 
-Its conditions are the limits that docs/background/guarantees.md states.
+These are the promises and their limits:
+
+- priority: A flow's earlier runs give it no advantage over urgent tasks. But a flow ages with its
+  maps until it wakes while no child is queued or running. A woken child flow may take the age of
+  the next new task of a type above it.
+- turn: A fair line is first in, first out, and endless flows keep no new task from beginning. But
+  a child flow has the place of its root, and a flow with queued descendants goes directly behind
+  the head, as a retry does.
+- stop: A woken flow goes before its queued descendants. But children of a higher priority go first.
+  With a fair key, their line gets a turn for each task before the flow in its own line.
+- begun: A backlog of new tasks of its own type does not hold up a flow that has begun. It waits
+  for older backlogs of other types, accounts, schools or affinities, and for older tasks that were
+  retried or requeued. With a fair key, it waits for its whole line.
 """
 
 from __future__ import annotations
