@@ -81,7 +81,9 @@ async def test_the_commands_cover_her_tasks_and_name_what_they_can_not(run, monk
         assert "cancelled 1 task" in (await run("tasks cancel --student ben --yes")).out
         said = await run("classrooms forget-student ben --yes", 3)
         assert ("1 task, 0 schedules" in said.out, "Their types: mail." in said.err) == (True, True)
-        assert "none" in (await run("tasks policy put mail --no-student-data")).out
+        await run("tasks policy put mail --retention 30d --final-error Bounced")
+        declared = (await run("tasks policy put mail --no-student-data")).out
+        assert declared.split()[-3:] == ["30d", "Bounced", "none"]
         for command in ("forget-student ben --yes", "export-student ben"):
             assert "name no student" not in (await run(f"classrooms {command}")).err
 
