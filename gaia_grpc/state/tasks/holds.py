@@ -16,6 +16,7 @@ from gaia_grpc.state.tasks.record import PENDING, SCHEDULED, Task
 HOLD_TYPE: Final = "Held"
 FIRST_DELAY_MS: Final = 1_000
 LONGEST_DELAY_MS: Final = 60_000
+BATCH_MS: Final = 10_000
 
 
 def hold_reason_of(task: Task) -> str:
@@ -25,6 +26,15 @@ def hold_reason_of(task: Task) -> str:
 
 def next_delay_ms(task: Task) -> int:
     return min(2 * task.rare.hold_delay_ms or FIRST_DELAY_MS, LONGEST_DELAY_MS)
+
+
+def batched_delay_ms(delay_ms: int, now_ms: int) -> int:
+    """Ends a long delay a little early, together with those of other held tasks.
+
+    Their claims and releases then share requests and log entries. One batch for the whole minute
+    would keep the workers from other tasks for seconds.
+    """
+    return delay_ms - (now_ms + delay_ms) % BATCH_MS if delay_ms == LONGEST_DELAY_MS else delay_ms
 
 
 class Holds:

@@ -1,6 +1,7 @@
 """Tasks that no worker's code fits."""
 
 import random
+from collections import Counter
 
 import pytest
 from gaia.task.v1 import task_pb2
@@ -41,9 +42,25 @@ def test_the_delay_doubles_up_to_a_minute_and_costs_no_attempt_and_no_history():
         log.advance(delays[-1] - 1)
         assert log.claim(worker) == []
         log.advance(1)
-    assert delays == [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000, 60_000]
+    assert 50_000 < delays.pop(6) <= 60_000  # it joins a batch
+    assert delays == [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]
     assert histories == {("", "", REASON)}
     assert (log.task(chat).retry_count, log.stats().failed_attempts_total) == (0, 0)
+
+
+def test_tasks_with_the_longest_delay_are_offered_in_six_batches_a_minute():
+    log, worker, _ = begin()
+    offers = Counter()
+    for second in range(300):
+        if second in range(1, 60):
+            log.enqueue("chat")
+        while tasks := log.claim(worker):
+            offers[second] += len(tasks)
+            for each in tasks:
+                hold(log, each)
+        log.advance(1_000)
+    batches = [count for second, count in offers.items() if second >= 240]
+    assert (sum(batches), len(batches) <= 6, max(batches) < 20) == (60, True, True)
 
 
 def test_a_hold_ends_with_an_attempt_that_fits_and_the_next_one_begins_anew():
