@@ -8,6 +8,7 @@ import pytest
 from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.client._tasks import _output_writer
+from gaia_grpc.client._tasks._output_order import StoredOutput
 from gaia_grpc.client._tasks._output_writer import MAX_WRITE_BYTES, MIN_SKIPPED_BYTES, OutputWriter
 from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.errors import OutcomeUnknownError, OutOfRangeError
@@ -116,6 +117,6 @@ async def test_output_that_continues_the_kept_bytes_of_a_checkpoint_has_no_check
 ):
     client, task = AsyncMock(), Task(kept_output_bytes=5, child_count=1, round=number)
     claim = HeldClaim(client, task, draw=None, on_lost=None, on_extended=None, on_error=None)
-    claim.write_again(LONG)
+    claim.write_again(StoredOutput(LONG, ()))
     await claim.output.flush()
     assert (client.tasks.write.call_args.kwargs["skipped_crc32"] is not None) == has_checksum

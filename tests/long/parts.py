@@ -21,7 +21,10 @@ PARTS: Parts = {
     ),
     "state-tasks": ("state/tasks/*",),
     "state": ("state/*",),
-    "random-flows": ("client/test_typed_programs.py", "client/test_typed_changed_programs.py"),
+    "random-flows": (
+        "client/test_typed_programs.py", "client/test_typed_changed_programs.py",
+        "client/test_typed_output_order.py",
+    ),
     "client": ("client/*", "grading/*"),
     "node": ("node/*", "server/*", "transport/*"),
     "services-a-l": ("services/test_[a-l]*",),

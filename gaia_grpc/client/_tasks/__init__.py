@@ -4,6 +4,7 @@ _bulk.py           cancels, requeues and deletes tasks by a filter
 _schedules.py      schedules
 _headers.py        the headers of a task, with the OpenTelemetry context
 _listing.py        notices a peer that ignores the options of a list
+_output_order.py   repeats the output of concurrent steps in its first order
 _output_reader.py  reads the output of a task
 _output_writer.py  batches and sends what a handler writes
 _refusals.py       tells a proxy's refusal of a worker's call from an outage

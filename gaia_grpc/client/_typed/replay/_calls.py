@@ -203,7 +203,7 @@ class Calls:
                     raise
         if call.is_cancelled:
             if call.is_replayed and call.entry is not None:
-                repeat_effects(self._claim, call.entry)
+                repeat_effects(self._claim, call, call.entry)
             raise asyncio.CancelledError(message) if message else asyncio.CancelledError
         if call.task.cancelling() > requests:
             self._claim.loop.call_soon(cancel_again, call.task, requests, message)

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable
 from typing import Any, NamedTuple
 
+from gaia_grpc.client._tasks._output_order import StoredOutput
 from gaia_grpc.client._tasks._step_effects import StepEffects
 from gaia_grpc.client._tasks._usage import Usage
 from gaia_grpc.client._typed.replay._journal import Entry
+from gaia_grpc.client._typed.replay._order import Call
 from gaia_grpc.client._typed.replay._retrying import Retrying
 from gaia_grpc.client.held_claim import HeldClaim
 
@@ -26,13 +28,19 @@ def content_of(effects: StepEffects) -> dict[str, Any]:
     content: dict[str, Any] = {}
     if effects.output:
         content["output"] = effects.output.decode(errors="surrogateescape")
+        content["spans"] = list(effects.spans)
     if effects.costs:
         content["cost"] = sum(effects.costs)
     return content
 
 
-def repeat_effects(claim: HeldClaim, entry: Entry) -> None:
+def output_of(entry: Entry) -> StoredOutput:
+    data = entry.content["output"].encode(errors="surrogateescape")
+    return StoredOutput(data, entry.content.get("spans", ()))
+
+
+def repeat_effects(claim: HeldClaim, call: Call, entry: Entry) -> None:
     if "output" in entry.content:
-        claim.write_again(entry.content["output"].encode(errors="surrogateescape"))
+        claim.write_again(call.output or output_of(entry))
     if "cost" in entry.content:
         claim.use(Usage())  # it is booked already, so the estimate must not be
