@@ -2,6 +2,10 @@
 
 Moodle and Storyline report all answers of a quiz at its end. That time says nothing about any one
 minute, but the detector would see a burst in it. Only a quiz that went badly should raise an alert.
+
+Answers that are not correct are placed 35 s apart, going backwards from their timestamp. Correct
+ones are spread among them, so that the board shows the share of the whole quiz. If more than five
+answers and more than half of them are wrong, three wrong answers keep their timestamp.
 """
 
 from __future__ import annotations

@@ -2,6 +2,14 @@
 
 `gaia replay` and the door `/xapi/` both use this. A statement may be any JSON value; whatever is
 missing or has the wrong type counts as not given. docs/apps/xapi.md lists the rules.
+
+In a score, `raw`, `min` and `max` take precedence over `scaled`. A duration from H5P produces no
+`response_time`, because it accumulates over all attempts. These statements are totals:
+
+- an answer with the `interactionType` `compound`;
+- the answer to an H5P set, or to an Open edX problem with several questions;
+- an answer without an `interactionType`, whose object is the `parent` of another answer in the same
+  request or file.
 """
 
 from __future__ import annotations

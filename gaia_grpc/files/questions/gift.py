@@ -4,6 +4,9 @@
 
 An empty line ends a question. GAIA can ask those with one right choice, true or false, a short
 answer, a number, or an essay.
+
+A question also ends when the line after its `}` begins with a `::title::`. If each answer is on its
+own line, a `=` inside an answer needs no backslash.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 Both are kept alike. Work begins as lone work, and becomes a lesson for good once enough students
 work together. Those at home do not count (level 27; see joining/home.py).
+
+A student works from her first work until `lesson.silence` after her last.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""What the whole class may see: the code, and counts of answers. It has no student's name or id."""
+"""What the whole class may see: the code, and counts of answers. It has no student's name or id.
+
+Its wrong numbers are up to three values that at least two students gave, the most frequent first.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
 // What students and teachers are called: by the school's roster, unless a name was typed in this browser.
+//
+// Without `classroom.own_classes`, typed names stay in the browser. Equal names get a number.
 import { computed, signal } from "@preact/signals";
 import { inCell } from "../cell.js";
 import { entryOf, stored } from "../stored.js";

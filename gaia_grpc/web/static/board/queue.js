@@ -1,4 +1,7 @@
 // Who next: the order of the list, and why it does not jump.
+//
+// Among equals, the order follows the risk every 10 s, ignoring differences of up to 0.02. It stays
+// for 3 s after a touch.
 import { isPresent, NEEDS, timeOfRecord } from "./students.js";
 
 export const SHOWN = 5;

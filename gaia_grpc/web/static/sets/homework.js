@@ -1,4 +1,7 @@
 // Homework, the right answers of a closed set, and a closed set that is open for single students.
+//
+// The latest due day ends at least 7 days before `answer.retention` deletes the set's oldest
+// unmarked answer, or one handed in now. It is at most 60 days ahead.
 import { useState } from "preact/hooks";
 import { icon } from "../board/draw.js";
 import { nameOf } from "../board/names.js";

@@ -1,4 +1,8 @@
 // How far a class is in its sets, from the answers. Nothing here draws or stores.
+//
+// A cell of the grid shows the correct try, or else the last try without a mark, or else the last
+// try. A score counts correct cells, out of all questions but free ones. A question's share is its
+// correct cells, out of its correct and wrong cells.
 import { verdictOf } from "../answers/data.js";
 
 /** @import { Answer, Found, QuestionSet, Result, Tries, TriesOf } from "./types.js" */
