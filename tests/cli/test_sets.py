@@ -83,6 +83,17 @@ def test_flags_settle_how_a_table_is_read(tmp_path, capsys):
     assert (found["notes"], found["table"]["guessed"]) == ([], False)
 
 
+def test_a_table_that_two_keys_fit_makes_no_set(tmp_path, capsys):
+    rows = "question,A,B,C,right\nOf Peru?,Quito,Lima,La Paz,1\nLargest?,Mars,Venus,Jupiter,2"
+    (tmp_path / "a.csv").write_text(rows)
+    command = ["sets", "import", "5b", str(tmp_path / "a.csv"), "--cluster", "127.0.0.1:1"]
+    for flags in ([], ["--json"]):
+        assert main([*command, *flags]) == 1
+        said = " ".join(capsys.readouterr().err.split())
+        assert "with --dry-run, and add --key from-1 or --key from-0" in said
+    assert main([*command, "--dry-run"]) == 0
+
+
 def test_questions_are_picked_from_a_bank(tmp_path, capsys):
     def run(flags, code=0):
         assert main(["sets", "import", "5b", str(tmp_path / "a.gift"), *flags.split()]) == code

@@ -125,9 +125,8 @@ def import_set(
         _print_flags(found)
     if not found.questions:
         raise InvalidArgumentError(f"{file} has no question that GAIA can ask")
-    if found.table and found.table.guessed and not dry_run:
-        cure = f"look at it with --dry-run, and confirm or change {_column_flags(found.table)}"
-        raise InvalidArgumentError(f"{file} lacks the column question: {cure}")
+    if not dry_run:
+        _refuse_guesses(file, found)
     found.title = title or found.title
     request = found.as_draft(classroom)
     made = None if dry_run else ask(cluster, lambda peer: peer.answers.PutSet, request).set
@@ -158,6 +157,18 @@ def _picked_numbers(pick: str, count: int) -> list[int]:
             raise ConfigError(f"--pick {part.strip()}: the file has the questions 1-{count}")
         numbers.update(dict.fromkeys(range(first, last + 1)))
     return list(numbers)
+
+
+def _refuse_guesses(file: Path, found: ImportedSet) -> None:
+    """A wrong guess would ask the wrong questions, or mark right answers as wrong."""
+    if not (table := found.table):
+        return
+    if table.guessed:
+        cure = f"look at it with --dry-run, and confirm or change {_column_flags(table)}"
+        raise InvalidArgumentError(f"{file} lacks the column question: {cure}")
+    if table.key and any(each.code == "open_key" for each in found.notes):
+        cure = f"look at it with --dry-run, and add --key {' or --key '.join(table.keys)}"
+        raise InvalidArgumentError(f"{file} does not show which choices are right: {cure}")
 
 
 def _column_flags(table: Layout) -> str:
