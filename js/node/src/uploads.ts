@@ -4,7 +4,7 @@
 import { onAbort } from "./waiting.js";
 
 /** A request up to this size neither waits nor needs time. */
-const SMALL_BYTES = 4096;
+export const SMALL_BYTES = 4096;
 const WINDOW_MS = 1000;
 /** 800 kbit/s, which is assumed until the line has proved faster. */
 const SLOW_MS_PER_BYTE = 0.01;
