@@ -151,6 +151,7 @@ def test_contents_count_each_thing_once_and_go_by_the_calendar() -> None:
     assert "teacher: kim, lee\n" in advice
     assert "personal links are revoked" in advice
     assert "gaia schedules\n" in advice
+    assert ("gaia tasks delete" in advice, "gaia lms list" in advice) == (True, True)
 
 
 @pytest.fixture

@@ -39,6 +39,7 @@ def advise_after_restore(contents: Contents, valid: Sequence[Principal]) -> str:
         f"All changes after {_date(contents)} are undone. Once the cluster runs:",
         "- Students who were deleted since then are back. Delete each again:",
         "    gaia classrooms forget-student ID --yes",
+        "- Tasks that were deleted since then are back. Delete them again: gaia tasks delete",
         "- Rosters are those of that time. Import the newest ones again.",
         "- All join codes and personal links are revoked. Teachers must hand out new ones.",
         "- Schedules and pauses are those of that time. Before you start the workers, check:",
@@ -52,6 +53,7 @@ def advise_after_restore(contents: Contents, valid: Sequence[Principal]) -> str:
             "  For each who has left:     gaia access remove NAME",
             "  For each lost token:       gaia access renew NAME --now --to DIR",
             "  For unused join tokens:    gaia peers invite --end",
+            "- An LMS that was removed since then can launch GAIA again. Check: gaia lms list",
             "- Tokens that were made since then are unknown. If yours is, run on a peer's machine:",
             "    gaia access recover --data-dir DIR > operator.json",
         ]
