@@ -1,4 +1,10 @@
-"""The apps that have access to the cluster."""
+"""The apps that have access to the cluster.
+
+Fields on the socket:
+
+- `list_apps`: For operators. `apps` has up to 1,000 principals of the role app; `has_more`;
+  `is_open` for an open cluster.
+"""
 
 from __future__ import annotations
 

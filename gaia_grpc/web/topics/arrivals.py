@@ -1,4 +1,10 @@
-"""Counts by app of what arrived at the doors of this web process, and why not."""
+"""Counts by app of what arrived at the doors of this web process, and why not.
+
+Fields on the socket:
+
+- `arrivals`: has, for operators, `apps`, with `count` and `last_ms` of each outcome at this
+  process's HTTP endpoints; `since_ms`.
+"""
 
 from __future__ import annotations
 

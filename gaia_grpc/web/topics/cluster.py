@@ -1,4 +1,9 @@
-"""The cluster for its operators: the peers, the queue, and the last hour."""
+"""The cluster for its operators: the peers, the queue, and the last hour.
+
+Fields on the socket:
+
+- `cluster`: has, for operators, `peers`, `queue`, `hour`, `events`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,17 @@
-"""Reads the questions or names that a teacher pastes or picks. It stores nothing."""
+"""Reads the questions or names that a teacher pastes or picks. It stores nothing.
+
+Fields on the socket:
+
+- `read_set`: `name`, and a file as `data` in base64; optional `words` for `true` and `false`, and
+  `columns`, `key`, `header` or `no_header`. With `bank` it reads up to 1,000 questions instead of
+  50. It stores nothing. The response has `title`, `questions` and their `lines`, `decimal_comma`,
+  and `left_out` and `notes` with `line`, `code` and `parameters`, and `table`.
+- `read_names`: `name`, and a list of names as `data` in base64; optional `others`, the names that
+  the class has. It stores nothing. The response has `names`, `left_out` and `note`; `short` has the
+  first 100 names as students see them, and `equal` the names that occur twice. With a `question`
+  (`heading`, `columns`, `text`) they are a guess: answer with `header` or `no_header`, and
+  `columns`, each `given`, `family` or empty.
+"""
 
 from __future__ import annotations
 

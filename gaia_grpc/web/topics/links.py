@@ -1,4 +1,13 @@
-"""The personal links of a class, with their QR codes."""
+"""The personal links of a class, with their QR codes.
+
+Fields on the socket:
+
+- `issue_links`: `classroom_id`, the `address` of the pages; optional `replace_student_ids`. The
+  response has `end_ms`, `is_local`, and `links` with `student_id`, `url`, `qr` and `is_new`.
+- `read_address`: the `address` of the pages. The response has the `address` that new links get,
+  `is_local`, `is_private`, and `links_address`: that address, `#` and a fingerprint of the pass
+  key. If `join` has another `linksAddress`, the printed cards are outdated.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,20 @@
 """What the whole class may see: the code, and counts of answers. It has no student's name or id.
 
 Its wrong numbers are up to three values that at least two students gave, the most frequent first.
+
+Fields on the socket:
+
+- `projector`: takes `classroom_id`, `address` of the web pages; optional `set_id`, `answer_ids`;
+  has `door`, `presence` and `set`. No student's name or id, and only the texts of `answer_ids`.
+- `door` describes how students join. It has the class's `name`, the numbers of `students` and of
+  those who have `joined`, `may_join`, the join `code` or `""`, the code's `end_ms` and `week`, and
+  the `address` for students. `qr` is the QR code as rows of `0` and `1`, or null on loopback.
+- `presence` of `projector` has numbers of students: by their `states`, `at` each question, and
+  `writing` at each question.
+- `set` of `projector` is null for a draft. Otherwise it has `title`, `open`, `paused`,
+  `paced_question_id`, `revealed_question_ids` and `questions`. Each question has `id`, `kind`,
+  `text`, `right`, `answered`, `choices` with their counts, `outcomes` with one try of each student,
+  `wrong_numbers` with their counts, and `texts`.
 """
 
 from __future__ import annotations

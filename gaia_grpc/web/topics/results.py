@@ -1,4 +1,14 @@
-"""The scores of a class in all its sets, for the page and as CSV."""
+"""The scores of a class in all its sets, for the page and as CSV.
+
+Fields on the socket:
+
+- `read_results`: `classroom_id`. The response has `sets`, the number of `deleted_sets`, and
+  `students`. Each student has a `total` of sets done, right, out of and unmarked, and for each set
+  one of `cells`: its kind and the last three numbers. In `total`, open homework counts only as
+  unmarked.
+- `export_results`: `classroom_id`; optional `time_zone`, `order`, `decimal_comma`, `semicolons` and
+  `words`. The response has `csv`.
+"""
 
 from __future__ import annotations
 

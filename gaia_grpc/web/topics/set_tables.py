@@ -1,4 +1,12 @@
-"""Files of sets that go out: the questions, and the answers."""
+"""Files of sets that go out: the questions, and the answers.
+
+Fields on the socket:
+
+- `export_set`: `classroom_id`, `set_id`; optional `by_student` (otherwise a row for each try),
+  `numbers` (answers such as `0.75` are not escaped with `'`), `order`, `decimal_comma`,
+  `semicolons`, and `words` for headings and marks. The response has `csv`.
+- `write_set`: `title`, `questions`, `decimal_comma`. The response has `csv`.
+"""
 
 from __future__ import annotations
 

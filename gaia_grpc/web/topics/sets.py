@@ -1,4 +1,10 @@
-"""The sets of a class, the answers to one, who has joined, and what a teacher does with them."""
+"""The sets of a class, the answers to one, who has joined, and what a teacher does with them.
+
+Fields on the socket:
+
+- `find_copies`: `classroom_id`, `set_id`, and up to 50 `classroom_ids`. The response has `copies`:
+  their sets with the same title and another right answer.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""Why no task of a type runs although some are pending."""
+"""Why no task of a type runs although some are pending.
+
+Fields on the socket:
+
+- `waiting`: has, for operators, `reasons` for up to 20 types with pending tasks and no running one:
+  `no_worker`, `paused_limit`, or empty.
+"""
 
 from __future__ import annotations
 
