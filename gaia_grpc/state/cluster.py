@@ -53,6 +53,7 @@ class ClusterTable:
     ) -> None:
         self._memory = memory
         self._catching_up = catching_up
+        self.on_new_level: Sequence[Callable[[], None]] = ()
         self.on_restore: Sequence[Callable[[], None]] = ()
         self._context = context
         self._rates = rates
@@ -156,6 +157,8 @@ class ClusterTable:
         if raised is not context.settings:
             context.settings = raised
             context.touch(topics.SETTINGS)
+        for follow in self.on_new_level:
+            follow()
 
     def advance_time(self, body: command_pb2.AdvanceTime) -> command_pb2.CommandResult:
         """Fires the due timers in their order."""

@@ -34,7 +34,8 @@ GROUPS = {
     ),
     "flows": Group(
         features="""EnqueueChildTasks+CompleteTask EnqueueChildTasks+CancelChildTasks
-            AddWait+SendSignal Suspend ContinueAsNew ContinueAsNew+AddWait+SendSignal""",
+            AddWait+SendSignal Suspend ContinueAsNew ContinueAsNew+AddWait+SendSignal
+            ContinueAsNew+WriteOutput""",
     ),
     "limits": Group(
         features="PutLimit PutLimit+DeleteLimit PutBudget CorrectBudget PutBudget+DeleteBudget",

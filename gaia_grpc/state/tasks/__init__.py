@@ -23,6 +23,7 @@
     signals.py           sleeps and signals: children that the cluster completes
     mailboxes.py         finds the signals that are messages, and counts the unread ones
     rounds.py            a task continues as new: what it carries into its next round
+    earlier_output.py    the output of its ended rounds, and when that goes
     waiting_results.py   results that wait at their worker until the queue has room
     holds.py             tasks that no worker's code fits
     encoding.py          tasks and results as bytes; views.py adds what queries ask for

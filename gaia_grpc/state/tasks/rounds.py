@@ -56,7 +56,7 @@ class TaskRounds:
         delay_ms = 0 if read else self._rest_of_round_ms(task)
         store.discard_unconfirmed_output(task)
         store.continue_output(task)
-        store.keep_earlier_output(task, self._bytes_to_drop(task))
+        store.earlier_output.end_round(task, self._bytes_to_drop(task))
         store.begin_round(task, body.payload, kept, read, delay_ms)
         self._dependencies.cancel_discarded(task)
         self._endings.end_round(task, used, delay_ms)

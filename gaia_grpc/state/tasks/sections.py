@@ -32,7 +32,7 @@ class TaskSections:
         self._store = store
         self.parts: Sequence[Part] = (
             single_section("task_counters", self._encode_counters, self._load_counters),
-            records_section("task", store.frozen, self._load, loaded=store.lines.restored),
+            records_section("task", store.frozen, self._load, loaded=self._loaded),
             *store.expiry.finished.parts,
             store.expiry.keys.part,
             *store.age.parts,
@@ -64,6 +64,10 @@ class TaskSections:
         store.expiry.finished.restore(counters)
         store.changes.restored()
 
+    def _loaded(self) -> None:
+        self._store.lines.restored()
+        self._store.earlier_output.set_timers()  # the policies come after the tasks
+
     def _load(self, record: bytes) -> None:
         store = self._store
         task, extra = decode_task(record)
@@ -76,6 +80,7 @@ class TaskSections:
             if task.state != COMPLETED:
                 store.removable.hold(extra.depends_on)
         store.removable.enter(task)
+        store.earlier_output.enter(task)
         if task.rare.hold_reason:
             store.holds.update(task)
         timers = self._context.timers

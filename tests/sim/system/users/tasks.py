@@ -19,6 +19,7 @@ from gaia.task.v1.task_pb2 import (
 
 from gaia_grpc import errors
 from gaia_grpc.client import Usage, new_task, task_filter
+from gaia_grpc.state.base.commands import LONG_LIFE_LEVEL
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.plan import Plan
 from tests.sim.system.users.scenario import has, listed, refused, same, scenario
@@ -207,6 +208,26 @@ async def expired_claim(user):
             while await user.stored(second):  # noqa: ASYNC110
                 await asyncio.sleep(0.5)
         user.not_before(began_s + 1.5)
+
+
+@scenario
+async def long_life(user):
+    name, tasks, leader = user.name, user.client.tasks, user.world.leader()
+    if not leader or leader.status().feature_level < LONG_LIFE_LEVEL:
+        return
+    await tasks.enqueue(name)
+    async with user.session() as session_id:
+        task = await user.next_task(session_id)
+        await tasks.write(task, b"About ice", offset=0)
+        await tasks.put_policy(name, max_retries=8, retention=1.5)
+        began_s = KERNEL.now
+        await tasks.continue_as_new(task, b"")
+        with user.soon("expired output", 4, calls=8):
+            while (task := await user.next_task(session_id, 1)).kept_output_bytes:
+                await tasks.release(task)
+                await asyncio.sleep(1)
+        user.not_before(began_s + 1.5)
+        await tasks.complete(has(task, max_retries=8))
 
 
 @scenario
