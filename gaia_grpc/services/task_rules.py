@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.task_parts import (
+    MAX_CHILDREN,
     MAX_STEPS_BYTES,
     MAX_TRACEBACK_CHARACTERS,
     WAIT_TYPE,
@@ -21,6 +22,7 @@ from gaia_grpc.services.port.validation import (
     Part,
     Rules,
     duration,
+    each,
     enum,
     optional_id,
     prose,
@@ -57,7 +59,11 @@ TIMESTAMP = Part({"seconds": whole(0, 253_402_300_799), "nanos": whole(0, 999_99
 
 
 def result_rules(limits: LimitsConfig) -> Rules:
-    return {"result": size(limits.max_payload_size_bytes), "usage": USAGE}
+    return {
+        "result": size(limits.max_payload_size_bytes),
+        "usage": USAGE,
+        "refuse_unread": each(required_id, MAX_CHILDREN),
+    }
 
 
 def completions_rules(limits: LimitsConfig) -> Rules:

@@ -28,6 +28,7 @@ RESTRICTED_RPCS = {
     "MetricsService": """PublishMetrics StreamMetrics GetAggregate ListAggregates GetHistory
         ListDetectorInputs WatchClassroom""",
     "TaskService": """EnqueueTask BatchEnqueueTasks PauseTaskType ResumeTaskType BulkUpdateTasks
+        GetFlowState
         PutBudget CorrectBudget DeleteBudget ListBudgets PutSchedule SetSchedulePaused
         TriggerSchedule DeleteSchedule ListSchedules""",
 }
@@ -45,7 +46,7 @@ SHARED_RPCS = {
         WatchSessions ScoreSessions""",
     "TaskService": """ClaimTasks ExtendClaim CompleteTask BatchCompleteTasks FailTask ReleaseTask
         CancelTask RequeueTask GetTask ListTasks GetQueueStats WatchTasks ExplainAssignment
-        EnqueueChildTasks CancelChildTasks AddWait SendSignal ContinueAsNew
+        EnqueueChildTasks CancelChildTasks AddWait SendSignal ContinueAsNew Ask
         WriteOutput WatchOutput PutTaskPolicy DeleteTaskPolicy ListTaskPolicies PutLimit
         DeleteLimit ListLimits""",
 }

@@ -7,7 +7,7 @@ from tests.sim.system.checks.rare_logs import RARE_LOGS
 from tests.state.access.school import School, digest
 from tests.state.answers.sets import OwnClass
 from tests.state.harness import Log, command
-from tests.state.tasks.flows import FlowLog
+from tests.state.tasks.flows import FlowLog, specs
 
 
 def peers():
@@ -58,6 +58,24 @@ def signals():
     )
     read_counts = [{"mailbox": "chat", "count": 1}]
     log.do(continue_as_new=log.held(flow, payload=b"next", read_counts=read_counts))
+    return log
+
+
+def dialogs():
+    log, chat = FlowLog(), {"task_type": "flow", "idempotency_key": "ana", "content_digest": b"1"}
+    log.do(enqueue_tasks={"tasks": [chat], "ensure": True})
+    flow, message = log.take("flow"), {"mailbox": "tutor", "message_id": "m", "value": b"1"}
+    log.do(send_signal={"task_id": flow.task_id, **message})
+    [sent] = log.children(flow.task_id).tasks
+    reply_to = [{"message_task_id": sent.task_id, "idempotency_key": "0"}]
+    log.do(enqueue_child_tasks=log.held(flow, tasks=specs(1), reply_to=reply_to))
+    log.do(add_wait=log.held(flow, mailbox="tutor", read_count=1, duration_ms=9_000, close=True))
+    log.do(ask={"task_id": flow.task_id, **message})
+    log.do(send_signal={"task_id": flow.task_id, **message, "message_id": "unread"})
+    for mailboxes in (["tutor"], []):
+        done = log.held(flow, refuse_unread=mailboxes)
+        log.do(complete_tasks={"session_id": done.pop("session_id"), "completions": [done]})
+    log.do(enqueue_tasks={"tasks": [chat], "ensure": True})
     return log
 
 
@@ -137,5 +155,6 @@ EXAMPLES = (
     *(peers, waiting_claims, locks, signals, repeated_output, teachers, requests_for_help, led_set),
     people_of_two_schools,
     tasks_of_a_student,
+    dialogs,
     *RARE_LOGS,
 )

@@ -112,5 +112,6 @@ CALLER_RULES: Mapping[Check, Callable[[CallerSight, Any], None]] = {
     Check.READS_TASK: _check_visible,
     Check.WATCHES_TASK: _check_watch,
     Check.LISTS_TASKS: _check_list,
+    Check.OWN_KEY: lambda sight, body: None,
 }
 """These replace the rules of the other roles."""

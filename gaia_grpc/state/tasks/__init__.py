@@ -22,6 +22,8 @@
     child_outcomes.py    which failed children a flow has used, and which are requeued with it
     signals.py           sleeps and signals: children that the cluster completes
     mailboxes.py         finds the signals that are messages, and counts the unread ones
+    dialogs.py           messages whose senders wait for a reply; replies.py finds the replies
+    flow_state.py        reads the flow of a key, and whether it has seen its replies
     rounds.py            a task continues as new: what it carries into its next round
     earlier_output.py    the output of its ended rounds, and when that goes
     waiting_results.py   results that wait at their worker until the queue has room

@@ -121,7 +121,7 @@ class BulkActions:
                     if step.count:
                         break
                     raise
-                if self._dependencies.failed_dependency(task):
+                if task.is_replaced or self._dependencies.failed_dependency(task):
                     step.skipped += 1
                     continue
                 is_undo = self._has_undo and body.filter.cancel_id != 0
@@ -200,7 +200,9 @@ class BulkActions:
             elif self._keeps_wait(task, body) or _is_protected(task, body, outcomes):
                 found.skipped_children += 1
                 continue
-            elif body.action == REQUEUE and self._dependencies.failed_dependency(task, changed):
+            elif body.action == REQUEUE and (
+                task.is_replaced or self._dependencies.failed_dependency(task, changed)
+            ):
                 found.skipped += 1
                 continue
             else:

@@ -5,6 +5,8 @@ _caller.py         the connection of its callers
 _task.py           `Task`, which enqueues and runs one function, and `TaskHandle`
 _step.py           `step` and `patched`
 _signals.py        `sleep`, `Signal` and `Mailbox`
+_dialogs.py        `Dialog` and `Turn`
+_options.py        the options of a new task
 _local_signals.py  the signals and messages that a unit test gives to `Task.local`
 _check.py          replays the unfinished flows with new code
 """

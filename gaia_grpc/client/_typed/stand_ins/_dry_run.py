@@ -82,5 +82,8 @@ class DryChildren(Children):
     async def add_wait(self, wait: Wait, duration_s: float) -> None:
         pass
 
+    def decline(self, message: Task) -> None:
+        pass
+
     def cancel(self, group: str) -> None:
         pass

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
+from typing import TypeVar
 
 from gaia.task.v1.task_pb2 import NewTask, Task
 
@@ -10,6 +11,8 @@ from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import JSON
 from gaia_grpc.common.task_parts import has_marks, without_marks
 from gaia_grpc.errors import AlreadyExistsError
+
+T = TypeVar("T")
 
 
 def ignore_dict_order(spec: NewTask) -> NewTask:
@@ -21,7 +24,7 @@ def ignore_dict_order(spec: NewTask) -> NewTask:
     return spec
 
 
-async def send_value(send: Callable[[bytes], Awaitable[object]], data: bytes) -> object:
+async def send_value(send: Callable[[bytes], Awaitable[T]], data: bytes) -> T:
     """Sends a signal or message. It repeats one that is stored with the same fields, all set."""
     try:
         return await send(data)

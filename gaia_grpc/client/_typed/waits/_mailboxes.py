@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from gaia.task.v1.task_pb2 import Task
+from gaia.task.v1.task_pb2 import TASK_STATE_COMPLETED, Task
 
 from gaia_grpc.client._typed.waits._children import Children, Wait
 from gaia_grpc.client._typed.waits._limits import is_near, warn_of_limit
@@ -28,6 +28,8 @@ class _Position:
     """The `read_count` at which the mailbox was first nearly full."""
     wait_count: int = 0
     """Waits for the next message so far."""
+    has_timed_out: bool = False
+    """Whether the last `next` has."""
     lock: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Concurrent readers take turns, so that each message goes to one of them."""
 
@@ -62,10 +64,18 @@ class MailboxReaders:
             if (wait.read_count, wait.wait_index) == (position.warning_index, 0):
                 self._warn_if_new(wait)
             position.wait_count += 1
+            position.has_timed_out = False
             found = await perform(wait)
             if found.result:
                 position.advance(len(found.result))
+            position.has_timed_out = not found.result and found.state == TASK_STATE_COMPLETED
             return found
+
+    def decline(self, mailbox: str, message: Task) -> None:
+        """Gives no reply to the message that was just read, unless an earlier run has done so."""
+        following = Wait(mailbox=mailbox, read_count=self._positions[mailbox].read_count)
+        if self._children.with_key(following.key) is None:
+            self._children.decline(message)
 
     def _warn_if_new(self, wait: Wait) -> None:
         """Warns that the mailbox is nearly full, but only in the run that adds this wait.
@@ -82,6 +92,8 @@ class MailboxReaders:
         waits = [
             Wait(mailbox=name, read_count=at.read_count) for name, at in self._positions.items()
         ]
+        timed_out = (each for each in waits if self._positions[each.mailbox].has_timed_out)
+        self._children.refuse_unread({each.mailbox: each.read_count for each in timed_out})
         with suppress(GaiaError):  # the flow's result matters more
             for wait in waits:
                 await self._children.start_wait(wait, LAST_WAIT_S)
