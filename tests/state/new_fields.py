@@ -28,6 +28,7 @@ NOT_FOR_APPLY = (
     "import_results.source.lead_times_ms",
     "put_task_policy.no_student_data",  # only queries read it
     "enqueue_child_tasks.tasks.student_id",  # it can only refuse; see tasks/test_students.py
+    "complete_tasks.completions.refuse_unread",  # so can this; see tasks/test_dialogs.py
 )
 """Paths that have no effect at any level, except that they may be copied with their message."""
 
