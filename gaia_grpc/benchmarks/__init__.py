@@ -9,6 +9,7 @@ figures.py          `Figure`, a measured value with its targets; CPU and memory 
 queue.py            tasks: enqueue, claim and complete, one by one and in batches
 workers.py          many workers on one queue; the SDK's `Worker`; the embedded grader; locks
 depth.py            a queue of 100,000 or 1,000,000 pending tasks
+dialog.py           a chat: log entries of a turn, and turn 2,000 beside turn 10
 controls.py         streamed output; other writes during a bulk cancellation
 coordination.py     registering a session; applying an entry on every peer
 stream.py           metrics in large calls, aggregates, and a teacher's live view
@@ -34,5 +35,5 @@ outage.py           the recovery of a busy client after seconds without a quorum
 profile.py          the share of each part of the code in the leader's CPU time
 echo.py             a bare gRPC server, to compare with
 web/                web pages and browsers, through `gaia web`
-others/             etcd, JetStream, Celery and DBOS, and GAIA before it had lines, in the same run
+others/             etcd, JetStream, Celery, DBOS and Temporal in the same run; the price of lines
 """

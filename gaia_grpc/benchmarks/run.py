@@ -22,6 +22,7 @@ from gaia_grpc.benchmarks import (
     coordination,
     depth,
     devices,
+    dialog,
     failover,
     ingest,
     interpreter,
@@ -41,7 +42,15 @@ from gaia_grpc.benchmarks.bed import Bed, make_bed
 from gaia_grpc.benchmarks.echo import measure_echo
 from gaia_grpc.benchmarks.figures import Figure, Report
 from gaia_grpc.benchmarks.machine_speed import with_machine_speed
-from gaia_grpc.benchmarks.others.compare import DBOS, ETCD, JETSTREAM, SYSTEMS, TYPED, compare
+from gaia_grpc.benchmarks.others.compare import (
+    CHAT_SYSTEMS,
+    DBOS,
+    ETCD,
+    JETSTREAM,
+    SYSTEMS,
+    TYPED,
+    compare,
+)
 from gaia_grpc.benchmarks.others.lines import lines
 from gaia_grpc.benchmarks.profile import HOW, profile_leader
 from gaia_grpc.benchmarks.web import browsers, capacity, grid, imports, pages, passes
@@ -90,6 +99,7 @@ FRESH_CASES: Mapping[str, Case] = {
     "pending": depth.pending,
     "million": depth.million,
     "bulk": controls.bulk,
+    "dialog": dialog.long_chat,
     "keys": windows.keys,
     "school": windows.school,
     "term": windows.term,
@@ -138,6 +148,7 @@ ONLY_WHEN_NAMED = (
     "overload",
     "stub-overload",
     "million",
+    "dialog",
     "term",
     "devices",
     "short-lesson",
@@ -199,7 +210,10 @@ async def run_benchmarks(
         tell(ECHO)
         report.figures += await with_machine_speed(_measure_ceilings(quick))
     others = {system: SYSTEMS[system] for name in chosen for system in ONE_OTHER.get(name, ())}
-    if systems := SYSTEMS if OTHERS in chosen else others:
+    systems = dict(SYSTEMS if OTHERS in chosen else others)
+    if "dialog" in chosen:
+        systems.update(CHAT_SYSTEMS)
+    if systems:
 
         async def compared() -> list[Figure]:
             figures, report.left_out = await compare(systems, quick=quick, tell=tell)

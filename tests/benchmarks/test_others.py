@@ -12,14 +12,17 @@ from pathlib import Path
 
 import pytest
 
+from gaia_grpc.benchmarks import dialog
+from gaia_grpc.benchmarks.bed import make_bed
 from gaia_grpc.benchmarks.load import repeat
 from gaia_grpc.benchmarks.others import compare as comparison
-from gaia_grpc.benchmarks.others import dbos, install, steps
+from gaia_grpc.benchmarks.others import dbos, install, steps, temporal, turns
 from gaia_grpc.benchmarks.others.compare import CYCLES, ETCD, GAIA, WRITES, compare
 from gaia_grpc.benchmarks.others.etcd import encode_put
 from gaia_grpc.benchmarks.others.install import MissingError, find_program
 from gaia_grpc.benchmarks.others.system import System, run_program, run_server
 from gaia_grpc.errors import InvariantError
+from gaia_grpc.testing import Cluster
 
 
 async def do_nothing() -> None:
@@ -206,3 +209,38 @@ async def test_a_program_that_hangs_is_ended(monkeypatch):
     monkeypatch.setattr("gaia_grpc.benchmarks.others.system.RUN_TIMEOUT_S", 0.01)
     with pytest.raises(MissingError, match="sleep did not end"):
         await run_program("sleep", ["sleep", "600"])
+
+
+async def test_temporal_stays_on_loopback_and_checks_no_version(tmp_path, monkeypatch):
+    @asynccontextmanager
+    async def run_server(command, port, log, environment):
+        assert {"--ip=127.0.0.1", "--headless", "--disable-config-file"} <= set(command)
+        own = {name: environment[name] for name in environment if name.startswith("TEMPORAL")}
+        assert own == {"TEMPORAL_VERSION_CHECK_DISABLED": "1"}
+        yield 0
+
+    monkeypatch.setenv("TEMPORAL_ADDRESS", "127.0.0.1:1")
+    monkeypatch.setattr(temporal, "run_server", run_server)
+    monkeypatch.setattr(temporal, "add_library", lambda _: tmp_path)
+    monkeypatch.setattr(temporal, "find_conda_program", lambda program, package: program)
+    async with temporal.start_temporal(tmp_path):
+        pass
+
+
+async def test_a_chat_that_forgets_its_history_is_not_counted():
+    async def ask(message_id, text):
+        return turns.mock_model([text])
+
+    with pytest.raises(InvariantError, match="turn 2 got a wrong reply"):
+        await turns.Chat(ask).talk(2)
+
+
+@pytest.mark.slow
+async def test_the_entries_and_bytes_of_a_turn_are_counted(monkeypatch):
+    monkeypatch.setattr(turns, "CHATS", 2)
+    monkeypatch.setattr(dialog, "LATE_TURN", 1)
+    monkeypatch.setattr(dialog, "MEASURED_TURNS", 1)
+    async with make_bed(Cluster(1), quick=True) as bed:
+        alone, together, *ratios = await dialog.long_chat(bed)
+    assert min(alone.value, together.value) >= 3  # at least a message, a claim and a result
+    assert len(ratios) == (2 if sys.platform == "linux" else 1)

@@ -1,4 +1,4 @@
-"""Starts each system in turn, five times over, and compares the medians.
+"""Starts each system in turn, several times over, and compares the medians.
 
 Systems that run at the same time would take each other's cores, and one round could fall into a
 slow minute of the machine.
@@ -17,7 +17,7 @@ from pathlib import Path
 
 from gaia_grpc.benchmarks.figures import Figure, cpu_seconds, quantile
 from gaia_grpc.benchmarks.load import repeat
-from gaia_grpc.benchmarks.others import steps
+from gaia_grpc.benchmarks.others import steps, turns
 from gaia_grpc.benchmarks.others.celery import start_celery
 from gaia_grpc.benchmarks.others.dbos import start_dbos
 from gaia_grpc.benchmarks.others.etcd import start_etcd
@@ -26,15 +26,18 @@ from gaia_grpc.benchmarks.others.jetstream import start_jetstream
 from gaia_grpc.benchmarks.others.own import (
     start_echo,
     start_gaia,
+    start_gaia_with_chats,
     start_gaia_with_steps,
     start_gaia_with_stubs,
 )
 from gaia_grpc.benchmarks.others.system import Call, System
+from gaia_grpc.benchmarks.others.temporal import start_temporal
 from gaia_grpc.http2.choice import NGHTTP2
 
 Start = Callable[[Path], AbstractAsyncContextManager[System | steps.StepSystem]]
 
 ROUNDS = 5
+CHAT_ROUNDS = 3
 IN_FLIGHT = 64
 SECONDS = 2.0
 CLAIMS_A_SECOND = 100
@@ -61,6 +64,14 @@ SYSTEMS: Mapping[str, Start] = {
     TYPED: start_gaia_with_steps,
     DBOS: start_dbos,
 }
+DIALOG = "GAIA with a dialog"
+TEMPORAL = "Temporal with an update"
+DBOS_CHAT = "DBOS with messages and events"
+CHAT_SYSTEMS: Mapping[str, Start] = {
+    DIALOG: start_gaia_with_chats,
+    TEMPORAL: start_temporal,
+    DBOS_CHAT: partial(start_dbos, chats=True),
+}
 HOW: Mapping[str, str] = {
     GAIA: "3 peers, fsync, through the SDK",
     STUBS: "3 peers, fsync, each write a call to the leader",
@@ -72,13 +83,16 @@ HOW: Mapping[str, str] = {
     CELERY: "1 Redis, `appendfsync always`, not replicated",
     TYPED: "3 peers, fsync; caller and worker in 1 process",
     DBOS: "1 PostgreSQL, fsync, not replicated, polled every 10 ms; caller and worker in 1 process",
+    DIALOG: "3 peers, fsync; caller and worker in 1 process",
+    TEMPORAL: "1 development server, SQLite, fsync, not replicated; caller and worker in 1 process",
+    DBOS_CHAT: "1 PostgreSQL, fsync, not replicated; caller and worker in 1 process",
 }
 
 IDLE_WRITE = "one write, idle, p50"
 CLAIM = "one claim, idle, p50"
 SLOW_CLAIM = "one claim, idle, p99"
 """etcd has no claims. Its writes stand for them."""
-LATENCIES = (IDLE_WRITE, CLAIM, SLOW_CLAIM, steps.LONE, steps.DIRECT)
+LATENCIES = (IDLE_WRITE, CLAIM, SLOW_CLAIM, steps.LONE, steps.DIRECT, turns.LONE)
 WRITES = f"writes a second, {IN_FLIGHT} in flight"
 CYCLE = "task cycles a second, one at a time"
 CYCLES = f"task cycles a second, {IN_FLIGHT} in flight"
@@ -108,6 +122,10 @@ RATIOS = (
     Ratio(CYCLES, GAIA, CELERY, 1.0),
     Ratio(steps.RATE, TYPED, DBOS),
     Ratio(steps.LONE, TYPED, DBOS),
+    Ratio(turns.RATE, DIALOG, TEMPORAL, 3.0),
+    Ratio(turns.RATE, DIALOG, DBOS_CHAT, 2.0),
+    Ratio(turns.LONE, DIALOG, TEMPORAL),
+    Ratio(turns.LONE, DIALOG, DBOS_CHAT),
 )
 
 
@@ -133,9 +151,10 @@ async def compare(
     left_out: dict[str, str] = {}
     for number in range(1, rounds + 1):
         for name, start in systems.items():
-            if name in left_out:
+            last = min(rounds, CHAT_ROUNDS) if name in CHAT_SYSTEMS else rounds
+            if name in left_out or number > last:
                 continue
-            tell(f"{name}, round {number} of {rounds}")
+            tell(f"{name}, round {number} of {last}")
             try:
                 with tempfile.TemporaryDirectory(prefix="gaia-bench-") as folder:
                     async with start(Path(folder)) as system:

@@ -77,16 +77,21 @@ async def _measure(postgres_pid: int, tasks: int, lone_tasks: int) -> dict[str, 
     }
 
 
-async def main() -> None:
+def launch(**settings: float) -> None:
     DBOS(
         config={
             "name": "bench",
             "system_database_url": os.environ["BENCH_POSTGRES_URL"],
             "enable_otlp": False,
             "log_level": "ERROR",
+            **settings,
         }
     )
     DBOS.launch()
+
+
+async def main() -> None:
+    launch()
     try:
         print(json.dumps(await _measure(*map(int, sys.argv[1:]))))
     finally:

@@ -39,6 +39,22 @@ def find_program(program: str, package: str) -> list[str]:
     return [*with_libraries(root), str(root / path)]
 
 
+def find_conda_program(program: str, package: str) -> str:
+    """Returns the path of `program`: the installed one, or that of a package of conda-forge."""
+    installed = shutil.which(program)
+    if installed:
+        return installed
+    root = cache_directory() / package
+    if not (root / "complete").exists():
+        if not shutil.which("micromamba"):
+            raise MissingError(f"install {program}, or micromamba to fetch conda-forge's {package}")
+        _require_consent(package)
+        channel = ["--override-channels", "--channel", "conda-forge"]
+        _run(["micromamba", "create", "--yes", "--prefix", str(root), *channel, package])
+        (root / "complete").touch()
+    return str(root / "bin" / program)
+
+
 def fetch_package(package: str, pattern: str) -> Path:
     """Returns the folder of an unpacked Debian package, in which `pattern` matches a program."""
     root = cache_directory() / package
@@ -100,8 +116,8 @@ def _may_fetch() -> bool:
     if not (sys.stdin and sys.stdin.isatty() and sys.stderr.isatty()):
         return True
     question = (
-        "Some of the other systems are missing. Download them with apt-get and pip into "
-        f"{cache_directory()}? [y/N] "
+        "Some of the other systems are missing. Download them with apt-get, pip or micromamba "
+        f"into {cache_directory()}? [y/N] "
     )
     # The event loop's handler of Ctrl-C would take effect only after the answer.
     handler = signal.signal(signal.SIGINT, signal.default_int_handler)

@@ -5,15 +5,17 @@ from __future__ import annotations
 import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
+from functools import partial
 from pathlib import Path
 
 from gaia.task.v1 import task_pb2, task_pb2_grpc
 
 from gaia_grpc.app import App, step
 from gaia_grpc.benchmarks.bed import Bed, make_bed
+from gaia_grpc.benchmarks.dialog import run_chats
 from gaia_grpc.benchmarks.echo import connect_echo
 from gaia_grpc.benchmarks.figures import cpu_seconds
-from gaia_grpc.benchmarks.others import steps
+from gaia_grpc.benchmarks.others import steps, turns
 from gaia_grpc.benchmarks.others.install import MissingError
 from gaia_grpc.benchmarks.others.system import PAYLOAD, System
 from gaia_grpc.benchmarks.queue import register_session, run_cycle
@@ -100,6 +102,15 @@ async def start_gaia_with_steps(folder: Path) -> AsyncIterator[steps.StepSystem]
         )
         async with worker:
             yield steps.StepSystem(measure)
+
+
+@asynccontextmanager
+async def start_gaia_with_chats(folder: Path) -> AsyncIterator[steps.StepSystem]:
+    """Starts three peers, and a `Worker` for chats."""
+    async with _start_peers(AUTO) as bed, run_chats(bed) as start_chat:
+        yield steps.StepSystem(
+            partial(turns.measure_turns, start_chat, lambda: sum(map(cpu_seconds, bed.pids)))
+        )
 
 
 @asynccontextmanager

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import json
+import sys
 import time
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
 from gaia_grpc.benchmarks.figures import quantile
+from gaia_grpc.benchmarks.others.system import run_program
 from gaia_grpc.errors import InvariantError
 
 STEPS = 3
@@ -38,6 +41,17 @@ class StepSystem:
 
     measure: Callable[[int, int], Awaitable[dict[str, Result]]]
     """Takes the numbers of tasks for the rate and for each latency."""
+
+
+def measured_by(name: str, module: Sequence[str], environment: dict[str, str]) -> StepSystem:
+    """Returns a system whose client is a module with its arguments, which prints the results."""
+
+    async def measure(tasks: int, lone_tasks: int) -> dict[str, Result]:
+        command = [sys.executable, "-m", *module, str(tasks), str(lone_tasks)]
+        output = await run_program(name, command, environment)
+        return {measure: Result(*values) for measure, values in json.loads(output).items()}
+
+    return StepSystem(measure)
 
 
 def _check(number: int, result: int) -> None:
@@ -85,10 +99,19 @@ async def measure_rate(
 
 async def measure_latency(run: Callable[[int], Awaitable[int]], count: int) -> Result:
     """Runs one task at a time; the value is the median of their milliseconds."""
+
+    async def run_and_check(number: int) -> None:
+        _check(number, await run(number))
+
+    return await time_each(run_and_check, count)
+
+
+async def time_each(call: Callable[[int], Awaitable[None]], count: int) -> Result:
+    """Makes one call at a time; the value is the median of their milliseconds."""
     durations = []
     for number in range(count):
         await asyncio.sleep(0.02 + number % 10 / 1000)  # out of phase with any polling
         begin_s = time.perf_counter()
-        _check(number, await run(number))
+        await call(number)
         durations.append(time.perf_counter() - begin_s)
     return Result(quantile(durations, 50) * 1e3, count)
