@@ -1,6 +1,7 @@
 """A run that leaves its stored path is held before any new effect. `local` raises that at once."""
 
 import asyncio
+import json
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
@@ -371,6 +372,15 @@ class Message:
     id: str = field(default_factory=lambda: uuid4().hex)
 
 
+def test_a_checksum_does_not_depend_on_the_identity_of_equal_texts():
+    same, copies = ["role"] * 2, json.loads('["role", "role"]')
+    assert Arguments(len, [same]).checksums == Arguments(len, [copies]).checksums
+
+
+ENDLESS = []
+ENDLESS.append(ENDLESS)
+
+
 class Essay(BaseModel):
     text: str
     language: str = "en"
@@ -385,6 +395,7 @@ class Essay(BaseModel):
         lambda text: Essay(text=text),
         lambda text: {"a": [text]},
         lambda text: [*range(99), text],
+        lambda text: {1: 10**5000, "a": [Message(text)]},
     ],
 )
 def test_a_checksum_tells_data_apart_and_ignores_fields_with_defaults(make):
@@ -393,7 +404,7 @@ def test_a_checksum_tells_data_apart_and_ignores_fields_with_defaults(make):
 
 
 @pytest.mark.parametrize(
-    "value", [object(), iter("a"), {"a"}, True, None, {1: 1, "a": 2}, 10**5000], ids=type
+    "value", [object(), iter("a"), {"a"}, True, None, {"a": [object()]}, ENDLESS], ids=type
 )
 def test_a_value_that_is_no_data_is_not_compared(value):
     assert not Arguments(len, [value]).has_data

@@ -95,16 +95,18 @@ async def _lone_claims(client: Client, count: int) -> AsyncIterator[Sample]:
 
 
 @asynccontextmanager
-async def _typed_tasks(client: Client, count: int) -> AsyncIterator[Sample]:
+async def _typed_tasks(
+    client: Client, count: int, arguments: Sequence[object] = ()
+) -> AsyncIterator[Sample]:
     app = App()
 
-    async def add_one(number: int) -> int:
+    async def add_one(number: int, *_: object) -> int:
         return number + 1
 
     @app.task("steps")
     async def add_three(number: int) -> int:
         for name in "abc":
-            number = await step(name, add_one, number)
+            number = await step(name, add_one, number, *arguments)
         return number
 
     async def call(number: int) -> None:
@@ -143,6 +145,9 @@ class Load(NamedTuple):
     operation: str
 
 
+HISTORY = [
+    {"role": "user", "content": f"{turn}: " + "Why does ice float? " * 25} for turn in range(8)
+]
 LOADS = {
     "cycle": Load(_cycles, 64, "enqueue, claim and complete"),
     "keys": Load(
@@ -150,6 +155,9 @@ LOADS = {
     ),
     "lone": Load(_lone_claims, 16, "a claim, with no other call in flight"),
     "steps": Load(_typed_tasks, 32, "a typed task with three steps"),
+    "history": Load(
+        partial(_typed_tasks, arguments=[HISTORY]), 32, "such a task whose steps get a chat"
+    ),
     "metrics": Load(_metrics, 16, f"a batch of {METRICS_IN_BATCH} metrics"),
     "full": Load(_evicting_cycles, 64, "a cycle that evicts a finished task"),
     "waiting": Load(_waiting_claims, 64, "a cycle whose claim waits for the task"),
