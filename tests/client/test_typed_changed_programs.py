@@ -19,8 +19,8 @@ from tests.support.quick_run import few
 from tests.support.virtual_time import in_virtual_time
 
 SEEDS_IN_TEST = 25
-SEEDS = few(range(0, 1_000, SEEDS_IN_TEST), 1)
-"""With seven properties, `make long` runs 7,000 programs."""
+SEEDS = few(range(0, 5_000, SEEDS_IN_TEST), 1)
+"""`make long` checks each property on 5,000 programs."""
 CALLS = ("step", "step", "step", "map", "sleep")
 """The parts with one call of the function itself."""
 KINDS = (*CALLS, "message", "loop", "gathered", "flaky", "fallback", "notify", "line", "listener")
@@ -39,6 +39,7 @@ class Part:
     roster: tuple[str, ...] = ROSTER
     needs_patch: bool | None = None
     """It runs only if `patched` returns this."""
+    is_in_branch: bool = False
 
 
 class World:
@@ -54,7 +55,7 @@ class World:
         self.store = {"checkpoint": b"", "messages": {"inbox": sent}}
         self.begun, self.repeated, self._seen, self._outages = [], [], set(), set()
         self.faults, self.ends, self.result = self.draw.randint(0, 4), [], None
-        self.kills_only_steps = self.reads_attempt = False
+        self.kills_only_steps = self.reads_attempt = self.has_concurrent_steps = False
         self._running, self._attempt = 0, 0
         self._child = App().task("child")(self._run_child)
 
@@ -133,12 +134,24 @@ class World:
             if part.kind == "saga":
                 raise
 
+    async def _perform_if_due(self, part, branches, results):
+        if part.needs_patch is None or await patched(part.name) == part.needs_patch:
+            results.append(await self._perform(part, branches))
+
+    async def _concurrent_steps(self):
+        for name in "uvwxyz":
+            await self._step(name, name, self.parts[0])
+
     async def _function(self, parts):
         results, branches = [], []
+        if self.has_concurrent_steps:
+            branches.append(asyncio.create_task(self._concurrent_steps()))
         try:
             for part in parts:
-                if part.needs_patch is None or await patched(part.name) == part.needs_patch:
-                    results.append(await self._perform(part, branches))
+                call = self._perform_if_due(part, branches, results)
+                await (asyncio.gather(call) if part.is_in_branch else call)
+            if self.has_concurrent_steps:
+                await branches[0]
         finally:
             for each in branches:
                 each.cancel()
@@ -286,25 +299,46 @@ async def test_changed_calls_repeat_no_effect_and_a_rollback_gives_the_first_res
     assert "held" in ends
 
 
-RARE_TURNS = [1_950, 2_550, 3_450]
-"""There a patch follows a retry's stale step, or a branch of old code would overtake its wait."""
+SHAPES = "alone", "branch", "concurrent", "concurrent branch"
+"""The patch may be in a branch, and other steps may run beside the whole function."""
+RARE_TURNS = [
+    *((seed, "alone") for first in (1_950, 2_550, 3_450) for seed in range(first, first + 25)),
+    (2_739, "alone"),
+    (84, "branch"),
+    *((seed, "concurrent") for seed in (2, 146, 289, 501)),
+    *((seed, "concurrent branch") for seed in (275, 1_887)),
+]
+"""With each of these, or one in each range, a flow has stayed held."""
 
 
-@pytest.mark.parametrize("first_seed", [*SEEDS, *RARE_TURNS])
+async def take_turns(world, shape):
+    world.kills_only_steps, world.has_concurrent_steps = True, "concurrent" in shape
+    old, new = world.parts, world.changed(("add", "remove"))
+    if "branch" in shape:
+        in_branch = {each: replace(each, is_in_branch=True) for each in {*old} ^ {*new}}
+        old, new = ([in_branch.get(each, each) for each in parts] for parts in (old, new))
+    guarded = [each if each in old else replace(each, needs_patch=True) for each in new]
+    if len(new) < len(old):
+        guarded = [each if each in new else replace(each, needs_patch=False) for each in old]
+    for _ in range(6):
+        if await world.run(world.draw.choice([old, guarded])) == "completed":
+            break
+    else:
+        await world.finish(lambda: guarded)
+    world.assert_right(old, new)
+
+
+@pytest.mark.parametrize("first_seed", SEEDS)
 @in_virtual_time
 async def test_old_and_patched_workers_may_take_turns(first_seed):
     for world in worlds(first_seed):
-        world.kills_only_steps = True
-        old, new = world.parts, world.changed(("add", "remove"))
-        guarded = [each if each in old else replace(each, needs_patch=True) for each in new]
-        if len(new) < len(old):
-            guarded = [each if each in new else replace(each, needs_patch=False) for each in old]
-        for _ in range(6):
-            if await world.run(world.draw.choice([old, guarded])) == "completed":
-                break
-        else:
-            await world.finish(lambda guarded=guarded: guarded)
-        world.assert_right(old, new)
+        await take_turns(world, SHAPES[world.seed % len(SHAPES)])
+
+
+@in_virtual_time
+async def test_rare_turns_of_old_and_patched_workers():
+    for seed, shape in RARE_TURNS:
+        await take_turns(World(seed), shape)
 
 
 @pytest.mark.parametrize("first_seed", SEEDS)

@@ -256,6 +256,22 @@ async def test_old_code_may_pass_a_stored_patch_whose_step_was_interrupted(rest)
     assert b'"step":"check"' not in flow.store["checkpoint"]
 
 
+@pytest.mark.parametrize("is_in_branch", [False, True])
+@in_virtual_time
+async def test_a_used_patch_stays_true_for_its_code_after_a_worker_has_dropped_it(is_in_branch):
+    async def body(has_patch):
+        if has_patch:
+            [value] = await asyncio.gather(patched("p")) if is_in_branch else [await patched("p")]
+            assert value
+        await asyncio.gather(step("check", flow.do, "check"))
+        await flow.sequence("sleep:first publish sleep:second")()
+
+    await (flow := Flow()).begin(partial(body, True))
+    await flow.begin(partial(body, False))
+    await attempt(partial(body, True), flow.store)
+    assert flow.calls == []
+
+
 async def test_a_branch_of_old_code_does_not_give_up_the_patch_of_an_open_wait():
     async def body(is_new):
         if is_new and await patched("pause"):

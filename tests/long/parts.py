@@ -21,10 +21,8 @@ PARTS: Parts = {
     ),
     "state-tasks": ("state/tasks/*",),
     "state": ("state/*",),
-    "random-flows": (
-        "client/test_typed_programs.py", "client/test_typed_changed_programs.py",
-        "client/test_typed_output_order.py",
-    ),
+    "random-flows": ("client/test_typed_programs.py", "client/test_typed_output_order.py"),
+    "changed-flows": ("client/test_typed_changed_programs.py",),
     "client": ("client/*", "grading/*"),
     "node": ("node/*", "server/*", "transport/*"),
     "services-a-l": ("services/test_[a-l]*",),

@@ -1,6 +1,6 @@
 """Runs a task's function, and repeats in each run what the earlier runs have stored.
 
-docs/background/replay.md follows one flow through its runs, and lists the invariants.
+docs/background/replay.md has the contract. README.md follows a flow, and lists the invariants.
 
 _function.py     a task's function as the handler of a worker
 _run.py          one run of that function; the next three are its parts
@@ -11,6 +11,7 @@ _step_call.py    the call of a step, and its output and cost
 _journal.py      stores their outcomes in the checkpoint
 _order.py        gives each run these outcomes in the same order
 _path.py         holds a run that leaves the stored path
+_patches.py      finds the calls that depend on a patch
 _fit.py          finds the stored outcomes and children that a run skips
 _races.py        finds races of maps that a flow can't decide
 _open_waits.py   ends a sleep or signal beside a running step

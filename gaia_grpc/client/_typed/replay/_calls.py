@@ -6,7 +6,6 @@ import asyncio
 from collections.abc import AsyncIterator, Container
 from contextlib import asynccontextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, field
 from functools import cached_property
 from typing import NoReturn
 
@@ -18,6 +17,7 @@ from gaia_grpc.client._typed.replay._followers import Followers
 from gaia_grpc.client._typed.replay._journal import FAILURES, Entry, Journal, Kind
 from gaia_grpc.client._typed.replay._open_waits import OpenWaits
 from gaia_grpc.client._typed.replay._order import Call, Order
+from gaia_grpc.client._typed.replay._patches import OpenPatches
 from gaia_grpc.client._typed.replay._path import Path
 from gaia_grpc.client._typed.replay._races import Races
 from gaia_grpc.client._typed.replay._raised import RaisedErrors
@@ -37,15 +37,21 @@ WAIT_AGAIN = (
 OTHER_LOOP = "a step needs the event loop of its task; make the function that calls it async"
 
 
-@dataclass
 class Scope:
     """The task's function, or the function of a running step."""
 
-    order: Order
-    steps: tuple[Call, ...] = ()
-    """That step and those around it."""
-    names: list[str] = field(default_factory=list)
-    """The names of the steps that have finished inside it, at any depth."""
+    def __init__(self, journal: Journal, steps: tuple[Call, ...], start_s: float) -> None:
+        self.steps = steps
+        """That step and those around it."""
+        self.names: list[str] = []
+        """The names of the steps that have finished inside it, at any depth."""
+        self._journal, self._start_s = journal, start_s
+
+    @cached_property
+    def order(self) -> Order:
+        """Most steps call no others. `Run` sets that of the task's function."""
+        step = self.steps[-1]
+        return Order(self._journal, step.name, step.task, self._start_s)
 
 
 current_scope: ContextVar[Scope] = ContextVar("gaia_scope")
@@ -66,6 +72,7 @@ class Calls:
     _open_waits: OpenWaits | None
     _check: CheckStops | None = None
     _names: set[str]
+    _open_patches: OpenPatches | None = None
 
     @cached_property
     def _fit(self) -> Fit:
@@ -107,6 +114,8 @@ class Calls:
         await self._admit(name, scope)
         call, seen = scope.order.begin(name, kinds), self._followers.seen()
         call.is_wait = group is not None
+        if self._open_patches:
+            call.patches = self._open_patches.known_here(scope.order)
         if handled is not None:
             seen = *seen, *self._raised.handled_entries(handled)
         self._names.add(name)
@@ -128,6 +137,8 @@ class Calls:
                         await self._take_turn(call)
                 raise
             scope.names.append(name)
+            if self._open_patches and not call.is_replayed:
+                self._open_patches.close(call)
         except BaseException as error:
             self._names.discard(name)
             if call.entry is not None:
