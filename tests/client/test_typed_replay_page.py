@@ -14,7 +14,7 @@ from tests.support.pages import FENCED, ROOT
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 from tests.support.virtual_time import in_virtual_time
 
-PAGE = ROOT / "docs" / "background" / "replay.md"
+PAGE = ROOT / "gaia_grpc/client/_typed/replay/README.md"
 TEXT = PAGE.read_text(encoding="utf-8")
 DETAILS = re.compile(r'(?<="error":\{).*(?=\},"call")|(?<="call":\[)[\d,]+')
 

@@ -34,6 +34,9 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
 
     The name must be unique in its task. The function's return annotation gives the encoding. A
     plain function runs in a thread. Outside a task, this only calls the function.
+
+    A value may also be a single `TaskHandle`. If a stored value no longer fits its annotation, the
+    task fails with the error type `StepChanged`.
     """
     if not callable(function):
         raise misuse(f"write step(name, function, *arguments); {ONE_CHILD}")
@@ -74,7 +77,8 @@ def retrying(
 
     It waits about 0.5, 1, 2 ... 60 s, or as long as the error's `Retry-After` header or
     `Retry(after=)` says. If that is over a minute, it raises the error, as it does `Fail`, `Pause`
-    and `Release`. A failed try's output is discarded, and its cost is booked.
+    and `Release`. A failed try's output is discarded, and its cost is booked. No try begins after
+    the task's function has ended.
 
     Args:
         function: the step's function.

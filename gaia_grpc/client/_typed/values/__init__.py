@@ -1,5 +1,10 @@
 """Converts arguments, results, and the values and errors of steps, to JSON and back.
 
+The sender decodes each value and compares it with the original, so validators also run there. A
+dict keeps its order, and a `TypedDict` gets that of its class. A subclass of a built-in type, time,
+`Decimal`, `UUID`, path or URL arrives as that type. A protobuf message uses its JSON mapping, and
+can't be a field of a dataclass or model.
+
 _codec.py           JSON by a type annotation
 _annotations.py     reads type annotations
 _changes.py         compares a value with what its receiver would get

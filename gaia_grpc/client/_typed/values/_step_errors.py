@@ -4,6 +4,10 @@ A stored error has its `classes` (its own, then the bases) and its `message`. It
 `attributes` are Python literals, which unlike JSON keep tuples and bytes. Other attributes are in
 `models` (JSON and layout) or `enums` (the value). The `inputs`, `contexts` and `causes` of a
 `ValidationError` have the index of their problem as a key.
+
+An `IntEnum` or `StrEnum` becomes its value, unless the error's class or `__init__` annotates it.
+The `input` of a problem is None if it is too long, suggests a credential, or has other objects.
+Beyond `MAX_GROUP_MEMBERS`, a group keeps one member of each further class.
 """
 
 from __future__ import annotations
