@@ -45,8 +45,8 @@ class Essay(pydantic.BaseModel):
 
 def test_the_public_names_are_pinned():
     assert gaia_grpc.app.__all__ == [
-        *("After", "App", "FlowCheck", "FlowGroup", "Mailbox", "OpenWait", "Signal", "Task"),
-        *("TaskHandle", "TaskStatus", "patched", "retrying", "sleep", "step"),
+        *("After", "App", "Dialog", "FlowCheck", "FlowGroup", "Mailbox", "OpenWait", "Signal"),
+        *("Task", "TaskHandle", "TaskStatus", "Turn", "patched", "retrying", "sleep", "step"),
     ]
 
 
