@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-import json
-import re
 import sys
-import uuid
 from collections.abc import Sequence
 from functools import partial
 from operator import attrgetter
@@ -40,6 +37,7 @@ from gaia_grpc.cli.output import (
     printable,
 )
 from gaia_grpc.cli.school_option import note_shared
+from gaia_grpc.cli.task_messages import ask_flow, send_signal
 from gaia_grpc.cli.task_output import show_output
 from gaia_grpc.cli.task_view import (
     STATES,
@@ -237,6 +235,13 @@ def enqueue_task(
             "--key", help="Idempotency key: the same key again returns the existing task."
         ),
     ] = "",
+    ensure: Annotated[
+        bool,
+        typer.Option(
+            "--ensure",
+            help="Return the key's task whatever its payload; replace a completed or cancelled one.",
+        ),
+    ] = False,
     delay: Annotated[
         str | None, typer.Option("--delay", help="Delay before a worker can claim it, e.g. 10m.")
     ] = None,
@@ -255,12 +260,15 @@ def enqueue_task(
     json_output: JsonOption = False,
 ) -> None:
     """Add one task."""
+    if ensure and not key:
+        raise ConfigError("--ensure needs --key")
     request = task_pb2.EnqueueTaskRequest(
         task_type=task_type,
         payload=payload.encode(),
         affinity=affinity,
         priority=priority,
         idempotency_key=key,
+        ensure=ensure,
         delay=parse_duration("--delay", delay),
         deadline=parse_duration("--deadline", deadline),
         depends_on=after,
@@ -269,6 +277,11 @@ def enqueue_task(
         account=account,
         student_id=task_options.student_id_of(student),
     )
+    if ensure:  # a peer of 0.12.0 refuses this read, but would ignore the field
+        read = task_pb2.GetFlowStateRequest(
+            task_type=task_type, idempotency_key=key, without_payload=True
+        )
+        ask(cluster, lambda peer: peer.tasks.GetFlowState, read)
     answer = ask(cluster, lambda peer: peer.tasks.EnqueueTask, request)
     if json_output:
         print_json(answer)
@@ -317,43 +330,8 @@ def cancel_task(
     show_task(ask(cluster, lambda peer: peer.tasks.CancelTask, request).task, json_output)
 
 
-@app.command("signal")
-def send_signal(
-    task_id: TaskArgument,
-    name: Annotated[str, typer.Argument(metavar="NAME")],
-    value: Annotated[
-        str, typer.Option(metavar="JSON", help="""The value, such as true or '{"mark": 2}'.""")
-    ],
-    mailbox: Annotated[
-        bool, typer.Option("--mailbox", help="NAME is a mailbox: append the value as a message.")
-    ] = False,
-    message_id: Annotated[
-        str, typer.Option(metavar="ID", help="A mailbox takes each id once. Default: a new one.")
-    ] = "",
-    cluster: ClusterOption = DEFAULT_CLUSTER,
-    json_output: JsonOption = False,
-) -> None:
-    """Send a signal or message to a flow, also before it waits. A signal's first value stays."""
-    if message_id and not mailbox:
-        raise ConfigError("--message-id needs --mailbox")
-    try:  # a value that the flow can't read would fail it, and can't be replaced
-        json.loads(value.encode())
-    except (ValueError, RecursionError) as error:
-        hint = "a text needs double quotes, as in '\"yes\"'"
-        raise ConfigError(f"--value is not JSON ({error}); {hint}") from error
-    # Peers compare bytes, and the SDK sends no spaces. Encoding it again would round numbers.
-    encoded = re.sub(r'("(?:[^"\\]++|\\.?)*+"?)|\s', r"\1", value).encode()
-    request = task_pb2.SendSignalRequest(task_id=task_id, value=encoded)
-    if mailbox:
-        request.mailbox, request.message_id = name, message_id or uuid.uuid4().hex
-        what = f"the message {request.message_id} in {name}"
-    else:
-        request.signal, what = name, f"the signal {name}"
-    answer = ask(cluster, lambda peer: peer.tasks.SendSignal, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{task_id} {'already had' if answer.existing else 'has'} {what}")
+app.command("signal")(send_signal)
+app.command("ask")(ask_flow)
 
 
 @app.command("wait")
