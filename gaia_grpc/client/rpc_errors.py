@@ -133,6 +133,17 @@ def to_gaia_error(error: grpc.aio.AioRpcError) -> GaiaError:
     )
 
 
+def check_request_size(error: grpc.aio.AioRpcError, size_bytes: int) -> None:
+    """Raises the peer's own error if gRPC has refused the request, by a far higher limit."""
+    found = re.search(r"message larger than max \(\d+ vs\. (\d+)\)", error.details() or "")
+    if found is not None and size_bytes > int(found[1]):
+        text = (
+            f"the request has {size_bytes} bytes, which is too large: by default a payload or a "
+            "result may have 1 MiB, and a whole request 16 MiB"
+        )
+        raise InvalidArgumentError(text, reason="MESSAGE_TOO_LARGE") from error
+
+
 def is_proxy_response(error: BaseException | None) -> bool:
     """Returns whether a proxy responded. Its 502 or 503 has the reason of a lost connection."""
     return isinstance(error, OutcomeUnknownError) and (

@@ -7,7 +7,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final, cast
 
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.http2.types import FlatPath, Hold, Options
+from gaia_grpc.http2.types import FlatPath, Hold, Intake, Options
 
 if TYPE_CHECKING:  # the command line reads the names, and must show its help at once
     import grpc
@@ -63,13 +63,14 @@ def create_nghttp2_server(
     options: Options,
     plain: FlatPath | None = None,
     hold: Hold | None = None,
+    intake: Intake | None = None,
     **limits: Any,
 ) -> grpc.aio.Server:
     """Returns a server on the event loop. `limits` are fields of `Limits`."""
     from gaia_grpc.http2.limits import Limits
     from gaia_grpc.http2.server import Server
 
-    server = Server(Limits.from_options(options, **limits), interceptor, plain, hold)
+    server = Server(Limits.from_options(options, **limits), interceptor, plain, hold, intake)
     return cast("grpc.aio.Server", server)
 
 

@@ -22,7 +22,7 @@ from gaia_grpc.http2.limits import Limits
 from gaia_grpc.http2.pacing import Pacer
 from gaia_grpc.http2.server_connection import ServerConnection
 from gaia_grpc.http2.tls import ServerTls
-from gaia_grpc.http2.types import FlatPath, Hold
+from gaia_grpc.http2.types import FlatPath, Hold, Intake
 
 BACKLOG: Final = 4_096
 ACCEPTS: Final = 32
@@ -49,8 +49,10 @@ class Server:
         interceptor: grpc.aio.ServerInterceptor | None = None,
         plain: FlatPath | None = None,
         hold: Hold | None = None,
+        intake: Intake | None = None,
     ) -> None:
         self.limits = limits
+        self.intake = intake
         self.plain = plain
         self.hold = hold
         """Counts the responses of `plain`, which pass no interceptor."""
@@ -136,6 +138,8 @@ class Server:
     async def stop(self, grace: float | None) -> None:
         """Takes no new calls, and cancels those that still run after `grace` seconds."""
         self._is_stopping = True
+        if self.intake is not None:
+            self.intake.close()
         for listener in self._listeners:
             listener.close()
         for bound, _ in self._sockets[len(self._listeners) :]:

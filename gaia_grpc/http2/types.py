@@ -45,3 +45,34 @@ class FlatPath(Protocol):
 
     def take(self, method: str, request: bytes, call: PlainCall) -> bool:
         """Returns False if the call needs its handler."""
+
+
+class Arrival(Protocol):
+    """A call that has not begun."""
+
+    @property
+    def has_ended(self) -> bool: ...
+
+    def peer(self) -> str: ...
+
+    def time_remaining(self) -> float | None: ...
+
+    def start(self) -> None: ...
+
+    def end_with(self, code: grpc.StatusCode, text: str, trailers: Trailers) -> None: ...
+
+
+class Intake(Protocol):
+    """Decides when the calls of a server begin."""
+
+    def admits(self, method: str) -> bool:
+        """Returns whether a new call may start now. If not, it must be given to `hold`."""
+
+    def hold(self, method: str, call: Arrival) -> None:
+        """Starts or ends the call later."""
+
+    def begun(self) -> None:
+        """Makes room for the next call. Follows once for each that was admitted or started."""
+
+    def close(self) -> None:
+        """Ends the calls that it holds."""

@@ -15,7 +15,7 @@ from gaia_grpc.common import grpcio_versions
 from gaia_grpc.common.event_loop import new_busy_event_loop
 from gaia_grpc.services.port import accepting
 from gaia_grpc.testing import peer_environment
-from tests.services.test_accepting import Passing
+from tests.services.test_accepting import new_server
 from tests.support.ports import free_port
 from tests.support.quick_run import SCENARIOS, TESTS
 
@@ -29,9 +29,8 @@ sys.modules["grpc._grpcio_metadata"] = types.SimpleNamespace(__version__="{UNTES
 @pytest.mark.parametrize("version", [UNTESTED, "1.83.2", "1.8.0", "2.84.0", "1.86.0rc1", "dev0"])
 async def test_an_untested_version_gets_neither_patch(monkeypatch, version):
     monkeypatch.setattr(grpc, "__version__", version)
-    server = accepting.create_server(Passing(), [])
+    server = new_server()
     assert not isinstance(server._server, accepting._AcceptingAhead)
-    assert "add_registered_method_handlers" not in vars(server)
     with closing(new_busy_event_loop()) as loop:
         assert "add_reader" not in vars(loop)
 

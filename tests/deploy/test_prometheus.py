@@ -187,6 +187,12 @@ CASES = {
         10,
         [f"Gaia{name} gaia-north" for name in ("LimitPaused", "BudgetLow", "BudgetSpent")],
     ),
+    "a flood goes on": (
+        mode("gaia_calls_dropped_total", "0+600x9"),
+        5,
+        ["GaiaDropsCalls gaia-north"],
+    ),
+    "a burst was partly refused": (mode("gaia_calls_dropped_total", "0 0 0 9000+0x9"), 5, []),
     "timers are held for a short repair": (mode("gaia_timers_held"), 14, []),
     "timers stay held": (mode("gaia_timers_held"), 16, ["GaiaTimersHeld gaia-north"]),
     "an erasure succeeds at its second attempt": (mode("gaia_erasure_failed", "1 1 0+0x9"), 6, []),

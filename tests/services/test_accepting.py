@@ -6,11 +6,14 @@ import asyncio
 import itertools
 import time
 from contextlib import asynccontextmanager
+from unittest.mock import Mock
 
 import grpc
 import pytest
 
 from gaia_grpc.services.port import accepting
+from gaia_grpc.services.port.arrivals import Arrivals
+from gaia_grpc.services.port.backlog import Backlog
 from tests.support.patience import PATIENCE_S
 from tests.support.skips import needs_tested_grpcio
 
@@ -22,12 +25,20 @@ class Passing(grpc.aio.ServerInterceptor):
         return await continuation(details)
 
 
+def new_server(interceptor=Passing, own_lanes=()):
+    return accepting.create_server(interceptor(), [], Arrivals(Backlog(float)), own_lanes)
+
+
+def requests_of(server):
+    return [request for each in server._server._sources.values() for request in each.requests]
+
+
 @asynccontextmanager
-async def serve(interceptor=Passing):
+async def serve(interceptor=Passing, own_lanes=()):
     async def echo(request, context):
         return request
 
-    server = accepting.create_server(interceptor(), [])
+    server = new_server(interceptor, own_lanes)
     server.add_registered_method_handlers("S", {"M": grpc.unary_unary_rpc_method_handler(echo)})
     port = server.add_insecure_port("127.0.0.1:0")
     await server.start()
@@ -36,9 +47,9 @@ async def serve(interceptor=Passing):
     await server.stop(None)
 
 
-@pytest.fixture
-async def served():
-    async with serve() as serving:
+@pytest.fixture(params=[(), ("/S/M",)], ids=["generic", "registered"])
+async def served(request):
+    async with serve(own_lanes=request.param) as serving:
         yield serving
 
 
@@ -46,11 +57,12 @@ async def test_calls_come_through_requests_that_were_made_ahead(served):
     """Fails if a new grpcio accepts calls in another way: peers then work, but slower."""
     server, call = served
     await call(b"first", timeout=PATIENCE_S)
-    ahead = list(server._server._requests)
-    assert len(ahead) >= accepting.CALLS_AHEAD - 1
+    assert len(requests_of(server)) >= accepting.CALLS_AHEAD
+    intake = server._server.intake
+    intake.admits = Mock(wraps=intake.admits)
     sent = [b"%d" % number for number in range(3 * accepting.CALLS_AHEAD)]
     assert await asyncio.gather(*(call(each, timeout=PATIENCE_S) for each in sent)) == sent
-    assert all(request.done() for request in ahead)
+    assert intake.admits.call_count == len(sent)
 
 
 async def test_calls_that_have_arrived_begin_in_one_round_of_the_loop():
@@ -84,7 +96,7 @@ async def test_a_call_is_served_whichever_request_gets_it(monkeypatch):
     monkeypatch.setattr(asyncio, "create_task", lambda request: create_task(late(request)))
     async with serve() as (server, call):
         assert await call(b"first", timeout=PATIENCE_S) == b"first"
-    await asyncio.gather(*server._server._requests)
+    await asyncio.gather(*requests_of(server))
 
 
 async def test_a_stop_during_a_burst_leaves_no_call_waiting(served):
@@ -94,6 +106,7 @@ async def test_a_stop_during_a_burst_leaves_no_call_waiting(served):
     async with asyncio.timeout(PATIENCE_S):
         await server.stop(2 * PATIENCE_S)
         await asyncio.gather(*calls, return_exceptions=True)
+        await asyncio.gather(*requests_of(server))
     assert not [task for task in asyncio.all_tasks() if "_request_" in repr(task.get_coro())]
 
 

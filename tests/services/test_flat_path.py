@@ -30,7 +30,7 @@ from tests.support.served_peer import (
 )
 
 CODE = grpc.StatusCode
-OF_GRPCIO = ("UnaryUnaryCall", "_schedule_rpc_coro", "_handle_exceptions", "_AcceptingAhead")
+OF_GRPCIO = ("UnaryUnaryCall", "_schedule_rpc_coro", "_handle_exceptions", "_Source._accept")
 SHARED = {
     "Turns._on_tick",
     "Expiries._expire",

@@ -43,7 +43,7 @@ TRANSPORT_SPECIFIC = (
     "services/test_flat_path.py", "services/test_freed_requests.py",
     "services/test_freed_streams.py", "services/test_interceptor.py", "services/test_keepalive.py",
     "services/test_limits.py", "services/test_renewal.py", "services/test_response_budget.py",
-    "services/test_trailers.py", "services/test_undelivered.py",
+    "services/test_trailers.py", "services/test_undelivered.py", "services/test_held_calls.py",
 )  # fmt: skip
 """Each transport has its own code for what these test, so their second run is no repetition."""
 

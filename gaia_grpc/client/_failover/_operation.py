@@ -75,8 +75,12 @@ class Operation(ABC):
             pause_s = attempts.pause_s(step, fresh_peer=self._report(step, leader))
             if (final := self.final_error(attempts, pause_s)) is not None:
                 raise final from cause or failure
-            await asyncio.sleep(pause_s)
+            await self.pause(pause_s, failure)
             self.caller.require_open()
+
+    async def pause(self, pause_s: float, failure: GaiaError) -> None:
+        """Waits before the next attempt."""
+        await asyncio.sleep(pause_s)
 
     def _has_new_token(self) -> bool:
         """Returns whether the credentials file has a token that the operation has yet to try."""

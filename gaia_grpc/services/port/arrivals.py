@@ -1,0 +1,256 @@
+"""The calls that wait to begin, on either transport and on streams of calls.
+
+In one queue for all, a flood makes every call wait until its deadline, and the peer then works only
+for callers that have left. So:
+
+* probes, heartbeats, `GetStatus`, new work and all other calls each have a lane, and take turns;
+* within a lane, connections take turns, and the calls of each keep their order;
+* new work also waits while the backlog is full, which keeps the log quick for other writes;
+* once calls expire in a lane, it refuses those that have little time left.
+
+So a burst or a stall refuses nothing, as long as all calls can begin in time.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import time
+from collections import OrderedDict, deque
+from typing import NamedTuple
+
+import structlog
+
+from gaia_grpc.errors import OverloadedError
+from gaia_grpc.http2.types import Arrival
+from gaia_grpc.services.port.backlog import NEW_WORK, Backlog
+from gaia_grpc.services.port.error_table import error_trailers, row_of, to_wire
+
+VITAL = (
+    "/grpc.health.v1.Health/Check",
+    "/gaia.session.v1.SessionService/Heartbeat",
+    "/gaia.cluster.v1.ClusterService/GetStatus",
+)
+OWN_LANES = frozenset((*VITAL, *NEW_WORK))
+"""The methods that a transport must tell from the others."""
+
+MAX_WAITING = 20_000
+"""Beyond it, the connections with the most waiting calls have their newest refused."""
+MAX_STARTING = 64
+"""Calls that have left their lane, and that the transport has yet to begin."""
+CALLS_A_TURN = 4
+"""Calls of one connection that begin together can share a command."""
+MAX_REFUSALS = 256
+"""In one iteration of the loop."""
+LOOK_S = 0.01
+"""The interval between two looks at a full backlog."""
+SWEEP_S = 0.1
+EXPIRING_S = 0.05
+BEHIND_S = 5.0
+"""A lane is behind for so long after a call has expired in it, or was late."""
+MARGIN_SHARE, MAX_MARGIN_S = 0.7, 3.5
+"""A call is then late with less than this left of its time. Fresher calls are waiting, and one that
+begins at the last moment often ends too late."""
+CROWD, CROWDED_S, CROWDED_MARGIN_S = 64, 0.25, 1.0
+"""So many calls in one iteration may have spent most of their time unseen, in the transport. For so
+long the margin is at least this, until the peer has caught up with those."""
+LOG_INTERVAL_S = 10.0
+
+_REFUSAL = to_wire(
+    OverloadedError(
+        "the peer is overloaded and can't serve this call in time; nothing was applied",
+        retry_after_ms=1_000,
+    ),
+    row_of(OverloadedError),
+)
+_TRAILERS = tuple(error_trailers(_REFUSAL.details))
+
+
+class _Waiting(NamedTuple):
+    call: Arrival
+    weight: int
+    ends_s: float
+    margin_s: float
+
+
+class _Queue(deque[_Waiting]):
+    """The calls of one connection in one lane."""
+
+    weight = 0
+    started = 0
+    """In its present turn."""
+
+
+class _Lane:
+    def __init__(self) -> None:
+        self.queues: OrderedDict[str, _Queue] = OrderedDict()
+        """By connection; the first has its turn."""
+        self.behind_until_s = -math.inf
+
+    def count_start(self, connection: str, weight: int) -> None:
+        if (queue := self.queues.get(connection)) is not None:
+            queue.started += weight
+            if queue.started >= CALLS_A_TURN:
+                queue.started = 0
+                self.queues.move_to_end(connection)
+
+
+class Arrivals:
+    """Starts each call now, later or never. `refused` counts the last kind."""
+
+    def __init__(self, backlog: Backlog) -> None:
+        self.backlog = backlog
+        self.refused = 0
+        self._new_work, self._others = _Lane(), _Lane()
+        self._lanes = {each: _Lane() for each in VITAL} | dict.fromkeys(NEW_WORK, self._new_work)
+        self._all_lanes = (*dict.fromkeys(self._lanes.values()), self._others)
+        self._weight = self._starting = self._arrived = 0
+        self._crowded_until_s = -math.inf
+        self._is_due = False
+        self._look: asyncio.TimerHandle | None = None
+        self._logged_s = self._swept_s = -math.inf
+
+    @property
+    def holds_new_work(self) -> bool:
+        return bool(self._new_work.queues) or self.backlog.is_full
+
+    @property
+    def refuses_new_work(self) -> bool:
+        return time.monotonic() < self._new_work.behind_until_s
+
+    def admits(self, method: str) -> bool:
+        """See `Intake`."""
+        lane = self._lanes.get(method, self._others)
+        if lane.queues or self._starting >= MAX_STARTING:
+            return False
+        if time.monotonic() < lane.behind_until_s:
+            return False  # its deadline needs a look
+        if lane is self._new_work and self.backlog.is_full:
+            return False
+        self._starting += 1
+        return True
+
+    def hold(self, method: str, call: Arrival, weight: int = 1) -> None:
+        """See `Intake`. A `weight` makes it count as so many calls."""
+        queues, left_s = self._lanes.get(method, self._others).queues, call.time_remaining()
+        if (queue := queues.get(connection := call.peer())) is None:
+            queue = queues[connection] = _Queue()
+        left_s = math.inf if left_s is None else left_s
+        margin_s = min(MARGIN_SHARE * left_s, MAX_MARGIN_S)
+        queue.append(_Waiting(call, weight, time.monotonic() + left_s, margin_s))
+        queue.weight += weight
+        self._weight += weight
+        self._arrived += 1
+        if self._weight > MAX_WAITING:
+            self._make_room()
+        self._serve_soon()
+
+    def begun(self) -> None:
+        """See `Intake`."""
+        self._starting -= 1
+        if self._weight:
+            self._serve_soon()
+
+    def close(self) -> None:
+        """Refuses all calls that wait."""
+        for lane in self._all_lanes:
+            while lane.queues:
+                self._refuse(self._take(lane, next(iter(lane.queues))).call)
+
+    def count_refusals(self, count: int) -> None:
+        self.refused += count
+        if (now_s := time.monotonic()) - self._logged_s >= LOG_INTERVAL_S:
+            self._logged_s = now_s
+            structlog.get_logger("services").warning("overloaded", refused_total=self.refused)
+
+    def _serve_soon(self) -> None:
+        if not self._is_due:
+            self._is_due = True
+            asyncio.get_running_loop().call_soon(self._serve)
+
+    def _look_again(self) -> None:
+        self._look = None
+        self._serve_soon()
+
+    def _serve(self) -> None:
+        self._is_due = False
+        now_s, started, refused = time.monotonic(), 0, 0
+        if self._arrived >= CROWD:
+            self._crowded_until_s = now_s + CROWDED_S
+        self._arrived = 0
+        lanes = deque(lane for lane in self._all_lanes if lane.queues)
+        if self._new_work.queues and self.backlog.is_full:
+            lanes.remove(self._new_work)
+            if now_s >= self._swept_s + SWEEP_S:
+                self._sweep(self._new_work, now_s)
+            self._look = self._look or asyncio.get_running_loop().call_later(
+                LOOK_S, self._look_again
+            )
+        while lanes and self._starting < MAX_STARTING:
+            if started >= MAX_STARTING or refused >= MAX_REFUSALS:
+                self._serve_soon()
+                return
+            lane = lanes[0]
+            connection = next(iter(lane.queues))
+            waiting = self._take(lane, connection)
+            if waiting.call.has_ended:
+                refused += 1
+            elif self._is_late(lane, waiting, now_s):
+                refused += 1
+                self._refuse(waiting.call)
+            else:
+                started += waiting.weight
+                self._starting += 1
+                waiting.call.start()
+                lanes.rotate(-1)
+                lane.count_start(connection, waiting.weight)
+            if not lane.queues:
+                lanes.remove(lane)
+
+    def _sweep(self, lane: _Lane, now_s: float) -> None:
+        """Refuses the late calls of a lane that stands still, so that their callers know soon."""
+        most = self.refused + MAX_REFUSALS
+        for connection, queue in list(lane.queues.items()):
+            while queue and (queue[0].call.has_ended or self._is_late(lane, queue[0], now_s)):
+                self._refuse(self._take(lane, connection).call)
+                if self.refused >= most:
+                    return
+        self._swept_s = now_s
+
+    def _is_late(self, lane: _Lane, waiting: _Waiting, now_s: float) -> bool:
+        left_s, margin_s = waiting.ends_s - now_s, 0.0
+        if now_s < lane.behind_until_s:
+            is_crowded = now_s < self._crowded_until_s
+            margin_s = max(waiting.margin_s, CROWDED_MARGIN_S if is_crowded else 0.0)
+        if lane is self._new_work:
+            margin_s = max(margin_s, self.backlog.needed_s)
+        is_late = left_s <= margin_s
+        if is_late or left_s <= EXPIRING_S:
+            lane.behind_until_s = now_s + BEHIND_S
+        return is_late
+
+    def _take(self, lane: _Lane, connection: str, *, newest: bool = False) -> _Waiting:
+        queue = lane.queues[connection]
+        waiting = queue.pop() if newest else queue.popleft()
+        queue.weight -= waiting.weight
+        self._weight -= waiting.weight
+        if not queue:
+            del lane.queues[connection]
+        return waiting
+
+    def _refuse(self, call: Arrival) -> None:
+        if not call.has_ended:
+            self.count_refusals(1)
+            call.end_with(_REFUSAL.code, _REFUSAL.message, _TRAILERS)
+
+    def _make_room(self) -> None:
+        """Shortens the longest queues, by enough to make this search rare."""
+        queues = [(lane, *each) for lane in self._all_lanes for each in lane.queues.items()]
+        most, now_s = max(queue.weight for *_, queue in queues), time.monotonic()
+        longest = deque(each for each in queues if 2 * each[2].weight > most)
+        while longest and self._weight > MAX_WAITING - MAX_WAITING // 100:
+            lane, connection, queue = entry = longest.popleft()
+            is_first_awaited = queue[0].ends_s > now_s and not queue[0].call.has_ended
+            self._refuse(self._take(lane, connection, newest=is_first_awaited).call)
+            if queue:
+                longest.append(entry)

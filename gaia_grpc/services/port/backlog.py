@@ -1,0 +1,53 @@
+"""The new work that a peer has begun and not finished: tasks to add, and metrics to store."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections import OrderedDict
+from collections.abc import Callable, Hashable
+
+from gaia_grpc.services.metrics.overload import LONG_WAIT_S, MIN_LOAD
+
+ENQUEUE_TASK = "/gaia.task.v1.TaskService/EnqueueTask"
+PUBLISH_METRICS = "/gaia.metrics.v1.MetricsService/PublishMetrics"
+NEW_WORK = frozenset((ENQUEUE_TASK, PUBLISH_METRICS))
+MIN_CALLS = 64
+"""Fewer calls would not fill a round of the log."""
+
+
+class Backlog:
+    """Is full while the loop is busy and such calls take long. More of them would then delay all.
+
+    Behind a slow disk or during an election the loop is idle, so that alone never fills it.
+    """
+
+    def __init__(self, load: Callable[[], float]) -> None:
+        self._load = load
+        self._begun: OrderedDict[Hashable, tuple[float, int]] = OrderedDict()
+        self._calls = 0
+        self._full_s, self._age_s = -math.inf, 0.0
+
+    def add(self, key: Hashable, calls: int) -> None:
+        self._begun[key] = time.monotonic(), calls
+        self._calls += calls
+
+    def remove(self, key: Hashable) -> None:
+        if (begun := self._begun.pop(key, None)) is not None:
+            self._calls -= begun[1]
+
+    @property
+    def is_full(self) -> bool:
+        if self._calls < MIN_CALLS:
+            return False
+        oldest_s, _ = next(iter(self._begun.values()))
+        now_s = time.monotonic()
+        if now_s - oldest_s < LONG_WAIT_S or self._load() < MIN_LOAD:
+            return False
+        self._full_s, self._age_s = now_s, now_s - oldest_s
+        return True
+
+    @property
+    def needed_s(self) -> float:
+        """The time that a call takes; 0 unless the backlog has just been full."""
+        return self._age_s if time.monotonic() - self._full_s < LONG_WAIT_S else 0.0

@@ -1,0 +1,152 @@
+"""The lanes in which calls wait to begin, by a clock that the tests set."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import Counter
+from types import SimpleNamespace
+
+import pytest
+
+from gaia_grpc.services.port import arrivals, backlog
+from gaia_grpc.services.port.backlog import ENQUEUE_TASK
+
+READ = "/gaia.task.v1.TaskService/GetTask"
+
+
+class Port:
+    """A transport whose started calls begin only in `work`."""
+
+    def __init__(self, monkeypatch):
+        self.now_s, self.load = 0.0, 1.0
+        for module in (arrivals, backlog):
+            monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: self.now_s))
+        self.backlog = backlog.Backlog(lambda: self.load)
+        self.arrivals = arrivals.Arrivals(self.backlog)
+        self.started, self.refused, self.begun = [], [], 0
+
+    def call(self, method=ENQUEUE_TASK, connection="flood", timeout_s=None):
+        call = Call(self, connection, None if timeout_s is None else self.now_s + timeout_s)
+        if self.arrivals.admits(method):
+            call.start()
+        else:
+            self.arrivals.hold(method, call)
+        return call
+
+    async def work(self, count, seconds=0.0):
+        """Begins up to so many calls, which takes that time; returns them."""
+        await asyncio.sleep(0)
+        calls = self.started[self.begun : self.begun + count]
+        self.begun += len(calls)
+        self.now_s += seconds
+        for _ in calls:
+            self.arrivals.begun()
+        await asyncio.sleep(0)
+        return calls
+
+
+class Call:
+    has_ended = False
+
+    def __init__(self, port, connection, ends_s):
+        self.port, self.connection, self.ends_s = port, connection, ends_s
+
+    def peer(self):
+        return self.connection
+
+    def time_remaining(self):
+        return None if self.ends_s is None else max(self.ends_s - self.port.now_s, 0.0)
+
+    def start(self):
+        self.port.started.append(self)
+
+    def end_with(self, *_):
+        self.port.refused.append(self)
+
+
+@pytest.fixture
+async def port(monkeypatch):
+    return Port(monkeypatch)
+
+
+@pytest.mark.parametrize("method", [ENQUEUE_TASK, READ])
+@pytest.mark.parametrize("timeout_s", [1, 5])
+async def test_at_three_times_the_capacity_the_calls_that_begin_are_in_time(
+    port, method, timeout_s
+):
+    in_time = late = 0
+    for turn in range(300):
+        for number in range(60):
+            port.call(method, f"c{(60 * turn + number) % 50}", timeout_s)
+        for call in await port.work(20, 0.05):
+            in_time += call.ends_s > port.now_s
+            late += call.ends_s <= port.now_s
+    assert in_time > 0.9 * 300 * 20
+    assert late < 0.05 * in_time
+    assert port.arrivals.refused == len(port.refused) > in_time
+
+
+@pytest.mark.parametrize("timeout_s", [None, 5])
+async def test_a_burst_that_just_fits_its_deadline_begins_whole_and_in_order(port, timeout_s):
+    calls = [port.call(timeout_s=timeout_s) for _ in range(2_400)]
+    while await port.work(50, 0.1):
+        pass
+    assert port.started == calls
+
+
+@pytest.mark.parametrize(
+    ("flooded", "method", "connection"),
+    [
+        *[(READ, each, "flood") for each in arrivals.VITAL],
+        (ENQUEUE_TASK, READ, "flood"),
+        (READ, READ, "other"),
+        (ENQUEUE_TASK, ENQUEUE_TASK, "other"),
+    ],
+)
+async def test_other_lanes_and_connections_pass_a_flood(port, flooded, method, connection):
+    for _ in range(1_000):
+        port.call(flooded)
+    call = port.call(method, connection)
+    await port.work(arrivals.CALLS_A_TURN + 1)
+    assert call in port.started
+
+
+async def test_the_longest_queue_pays_for_the_limit(port):
+    few = [port.call(connection="other") for _ in range(arrivals.MAX_STARTING + 10)]
+    many = [port.call() for _ in range(arrivals.MAX_WAITING + 1_000)]
+    few.append(port.call(connection="other"))
+    assert len(few) + len(many) - len(port.started) - len(port.refused) <= arrivals.MAX_WAITING
+    assert Counter(each.connection for each in port.refused).keys() == {"flood"}
+    assert many[0] not in port.refused
+
+
+@pytest.mark.parametrize(("load", "is_held"), [(1.0, True), (0.1, False)])
+async def test_slow_commands_hold_back_new_work_only_at_a_busy_peer(port, load, is_held):
+    port.load = load
+    port.backlog.add("command", backlog.MIN_CALLS)
+    port.now_s += 2.5
+    new, read = port.call(timeout_s=30), port.call(READ)
+    await port.work(2)
+    assert port.started == ([read] if is_held else [new, read])
+    port.backlog.remove("command")
+    await port.work(2)
+    port.arrivals._serve()
+    assert new in port.started
+
+
+async def test_new_work_with_less_time_than_commands_take_is_refused_at_once(port):
+    port.backlog.add("command", backlog.MIN_CALLS)
+    port.now_s += 0.5
+    hasty, _ = port.call(timeout_s=0.3), port.call(timeout_s=5)
+    await port.work(2)
+    assert port.refused == [hasty]
+
+
+async def test_calls_that_have_spent_their_time_in_the_transport_do_not_begin(port):
+    for _ in range(arrivals.MAX_STARTING):
+        port.call(READ)
+    port.call(READ, timeout_s=0)
+    stale = [port.call(READ, timeout_s=0.2) for _ in range(arrivals.CROWD)]
+    fresh = port.call(READ, timeout_s=5)
+    await port.work(arrivals.MAX_STARTING)
+    assert (port.refused[1:], port.started[-1]) == (stale, fresh)

@@ -1,0 +1,152 @@
+"""A peer whose backlog is full, as plain stubs, streams and the SDK meet it."""
+
+from __future__ import annotations
+
+import asyncio
+from types import SimpleNamespace
+
+import grpc
+import pytest
+from gaia.batch.v1 import batch_pb2
+from gaia.cluster.v1 import cluster_pb2
+from gaia.metrics.v1 import metrics_pb2
+from gaia.session.v1 import session_pb2
+from gaia.task.v1 import task_pb2
+from grpc_health.v1 import health_pb2
+
+from gaia_grpc.errors import InvalidArgumentError
+from gaia_grpc.services.batches import held
+from gaia_grpc.services.port import arrivals, backlog
+from tests.services.test_access import BATCH
+from tests.support.served_peer import TIMEOUT_S, eventually, failure_of
+from tests.support.skips import needs_tested_grpcio
+from tests.support.streamed_calls import (
+    answers_of,
+    enqueue,
+    message_of,
+    raw_stream,
+    stream_of,
+    streaming,
+)
+
+pytestmark = [pytest.mark.twin_only, needs_tested_grpcio]
+REFUSED = grpc.StatusCode.RESOURCE_EXHAUSTED
+TIMED = {"timeout": TIMEOUT_S}
+
+
+@pytest.fixture
+def state(monkeypatch):
+    """Says whether the backlog is full, and how long its calls take."""
+    state = SimpleNamespace(is_full=True, needed_s=0.0)
+    for name in vars(state):
+        read = property(lambda _, name=name: getattr(state, name))
+        monkeypatch.setattr(backlog.Backlog, name, read)
+    monkeypatch.setattr(arrivals, "BEHIND_S", 0.0)
+    return state
+
+
+def waiting(peer):
+    return peer.port.calls.arrivals._weight
+
+
+async def stored(peer):
+    return (await peer.tasks.ListTasks(task_pb2.ListTasksRequest(page_size=1000), **TIMED)).tasks
+
+
+@pytest.mark.parametrize("kind", ["task", "metrics"])
+async def test_a_late_call_is_refused_with_a_retry_time_and_has_no_effect(peer, state, kind):
+    state.needed_s, before = 2 * TIMEOUT_S, len(peer.node.commands)
+    if kind == "task":
+        call = peer.tasks.EnqueueTask(enqueue(), **TIMED)
+    else:
+        call = peer.metrics.PublishMetrics(
+            metrics_pb2.PublishMetricsRequest(batches=[BATCH]), **TIMED
+        )
+    failure = await failure_of(call)
+    assert (failure.code, failure.reason, failure.retry_after_ms) == (REFUSED, "OVERLOADED", 1_000)
+    assert (len(peer.node.commands), peer.port.calls.arrivals.refused) == (before, 1)
+
+
+async def test_probes_and_a_worker_pass_the_new_work_that_waits(peer, state):
+    state.is_full = False
+    await peer.tasks.EnqueueTask(enqueue(), **TIMED)
+    state.is_full = True
+    flood = [peer.tasks.EnqueueTask(enqueue()) for _ in range(300)]
+    await eventually(lambda: waiting(peer) == len(flood))
+    own = {"session_id": (await peer.register()).session_id}
+    await peer.health.Check(health_pb2.HealthCheckRequest(), **TIMED)
+    await peer.cluster.GetStatus(cluster_pb2.GetStatusRequest(), **TIMED)
+    await peer.sessions.Heartbeat(session_pb2.HeartbeatRequest(**own), **TIMED)
+    [task] = (await peer.tasks.ClaimTasks(task_pb2.ClaimTasksRequest(**own), **TIMED)).tasks
+    done = task_pb2.CompleteTaskRequest(task_id=task.task_id, claim_token=task.claim_token, **own)
+    await peer.tasks.CompleteTask(done, **TIMED)
+    assert len(await stored(peer)) == 1
+    state.is_full = False
+    await asyncio.gather(*flood)
+
+
+async def test_a_stop_ends_the_calls_that_wait(serve, state):
+    async with serve() as peer:
+        call = peer.tasks.EnqueueTask(enqueue())
+        await eventually(lambda: waiting(peer) == 1)
+        await peer.port.stop()
+        assert await call.code() is not grpc.StatusCode.OK
+        assert not waiting(peer)
+
+
+async def test_slow_commands_of_new_work_fill_the_backlog_until_they_end(peer, monkeypatch):
+    monkeypatch.setattr(backlog, "LONG_WAIT_S", 0.0)
+    monkeypatch.setattr(backlog, "MIN_LOAD", 0.0)
+    disk, propose = asyncio.Event(), peer.node._propose
+
+    async def slowly(*arguments):
+        await disk.wait()
+        return await propose(*arguments)
+
+    monkeypatch.setattr(peer.node, "_propose", slowly)
+    stream, count = await raw_stream(peer), backlog.MIN_CALLS
+    await stream.write(message_of(*[enqueue(f"r{number}") for number in range(count)]))
+    await eventually(lambda: peer.port.calls.backlog.is_full)
+    disk.set()
+    await answers_of(stream, count)
+    assert not peer.port.calls.backlog._begun
+
+
+async def test_a_stream_has_all_its_waiting_work_refused_once_a_part_is_late(peer, state):
+    stream, read = await raw_stream(peer), task_pb2.ListTasksRequest()
+    await stream.write(message_of(enqueue("a"), enqueue("b"), read, timeouts_ms=[60_000, 0, 0]))
+    assert (await answers_of(stream, 1))[0].code == 0
+    state.needed_s = 100
+    assert [each.code for each in await answers_of(stream, 2)] == [REFUSED.value[0]] * 2
+    state.is_full = False
+    assert (len(await stored(peer)), peer.port.calls.arrivals.refused) == (0, 2)
+
+
+async def test_a_call_that_was_cancelled_while_it_waited_on_a_stream_is_not_stored(peer, state):
+    stream = await raw_stream(peer)
+    await stream.write(message_of(enqueue("a", "gone"), enqueue("b", "kept")))
+    await stream.write(batch_pb2.StreamCallsRequest(cancelled_call_ids=[0]))
+    assert (await answers_of(stream, 1))[0].code == grpc.StatusCode.CANCELLED.value[0]
+    state.is_full = False
+    await answers_of(stream, 1)
+    assert [each.task_type for each in await stored(peer)] == ["kept"]
+
+
+async def test_the_sdk_repeats_refused_enqueues_in_their_order(peer, state, monkeypatch):
+    monkeypatch.setattr(held, "REFUSING_S", 0.0)
+    async with streaming(peer) as client:
+        calls = [asyncio.create_task(client.tasks.enqueue("grade")) for _ in range(100)]
+        await eventually(lambda: waiting(peer) == len(calls))
+        state.needed_s = 2 * TIMEOUT_S
+        stream = stream_of(client.connection)
+        await eventually(lambda: not stream.sent)
+        state.is_full, state.needed_s = False, 0.0
+        calls.append(asyncio.create_task(client.tasks.enqueue("grade")))
+        ids = [each.task_id for each in await asyncio.gather(*calls)]
+    assert ids == sorted(ids)
+
+
+async def test_a_request_beyond_the_limit_of_grpc_names_the_limits_of_the_peer(serve):
+    async with serve(max_message_size_bytes=2 << 20) as peer, streaming(peer) as client:
+        with pytest.raises(InvalidArgumentError, match="a payload or a result may have 1 MiB"):
+            await client.tasks.enqueue("grade", bytes(5 << 20))
