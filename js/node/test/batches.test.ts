@@ -164,6 +164,35 @@ describe("concurrent enqueues", () => {
     assert.equal(JSON.stringify(calls), "[[0,1],[2,3]]");
   });
 
+  it("pause after a refusal, and are repeated together, before later ones", async (test) => {
+    const later: Promise<unknown>[] = [];
+    const { client, calls } = await startRecorder(test, (number) => {
+      if (number > 1) return;
+      later.push(client.enqueue("a", 2));
+      const trailers = { "gaia-reason": "OVERLOADED", "gaia-retry-after-ms": "1000" };
+      throw new ConnectError("overloaded", Code.ResourceExhausted, trailers);
+    });
+    await Promise.all(range(2).map((each) => client.enqueue("a", each)));
+    await Promise.all(later);
+    assert.equal(JSON.stringify(calls), "[[0,1],[0,1,2]]");
+  });
+
+  it("keep their place if a peer refuses only a part of their batch", async (test) => {
+    const batches: unknown[][] = [];
+    const refusal = { code: Code.ResourceExhausted, statusDetails: Buffer.from("\n\nOVERLOADED") };
+    const runBatch = (batch: RunBatchRequest) => {
+      const data = batch.calls.map((it) =>
+        dataOf(fromBinary(EnqueueTaskRequestSchema, it.request)),
+      );
+      const isFirst = batches.push(data) === 1;
+      return { results: data.map((each) => (isFirst && each >= 198 ? refusal : {})) };
+    };
+    const cluster = await startFake(test, (router) => router.service(BatchService, { runBatch }));
+    const client = connect({ cluster });
+    await Promise.all(range(202).map((each) => client.enqueue("a", each)));
+    assert.deepEqual(batches, [range(200), [198, 199, 200, 201]]);
+  });
+
   it("go alone behind a proxy without a route for batches", async (test) => {
     let refusals = 0;
     const cluster = await startProxy(test, (method) =>
@@ -175,6 +204,11 @@ describe("concurrent enqueues", () => {
     }
     assert.deepEqual([(await queued(taskType)).sort(), refusals], [range(4), 4]);
   });
+});
+
+it("a request beyond the limit of gRPC names the limits of the peer", async () => {
+  const expected = { code: "INVALID_ARGUMENT", message: /a payload or a result may have 1 MiB/ };
+  await assert.rejects(gaia.enqueue("a", "x".repeat(33 << 20)), expected);
 });
 
 describe("concurrent completions", () => {
