@@ -20,6 +20,8 @@ devices.py          metrics from devices with a connection each
 simulated.py        such a device that costs little
 overload.py         up to three times the batches that the peers can store
 fixed_rate.py       its devices, which never slow down
+floods.py           floods of plain calls, beside probes, a worker and a reader
+frames.py           their callers, which send ready-made HTTP/2 frames
 windows.py          metrics of up to 100,000 students; memory of a full school and of a term
 results.py          the memory of a school's results in sets
 alerts.py           alerts: delay, deliveries, slow subscribers, detection

@@ -16,6 +16,7 @@ from gaia_grpc.testing.cluster import Cluster
 
 HANG_TIMEOUT_S = 240.0
 """Stops a case that waits for something that never happens, but not one on a slow machine."""
+FLOOD_S = 60.0
 SESSION_TIMEOUTS = {"session.degraded_after": "1d", "session.failed_after": "2d"}
 """Keeps sessions alive. Heartbeats would add to the measured load, and could be late under it."""
 
@@ -39,6 +40,8 @@ class Bed:
     client: Client
     quick: bool = False
     """Makes every case tiny, to test the cases themselves."""
+    flood_s: float = FLOOD_S
+    """The length of each step of overload."""
     names: itertools.count[int] = field(default_factory=lambda: itertools.count(1))
 
     def scaled(self, count: int) -> int:

@@ -30,7 +30,6 @@ from gaia_grpc.benchmarks.fixed_rate import TIMEOUT_S, FixedRateDevice, StreamDe
 
 FACTORS = (0.5, 1.0, 1.5, 3.0)
 GOAL_FACTOR, GOAL_SHARE, GOAL_ALERT_MS = 1.5, 0.85, 500.0
-STEP_S = 60
 MIN_DEVICES, MAX_CAPACITY = 500, 4_500
 """Three times that capacity is within the streams that three peers allow."""
 SEARCH_STEP_S, SEARCH_FACTOR, MIN_STORED_SHARE = 6, 1.25, 0.95
@@ -118,7 +117,7 @@ async def _wait_for_responses(devices: Sequence[FixedRateDevice]) -> None:
         await asyncio.sleep(0.05)
 
 
-async def _count_stored(bed: Bed) -> float:
+async def count_stored_batches(bed: Bed) -> float:
     """Returns the batches that the peers have stored. Their responses may be delayed."""
     asked = [bed.client.cluster.status(address=each) for each in bed.cluster.addresses]
     return sum(each.metrics.accepted_total for each in await asyncio.gather(*asked)) / len(WORK)
@@ -133,8 +132,8 @@ async def _find_capacity(school: School) -> float:
         async with asyncio.TaskGroup() as group:
             group.create_task(_offer(devices, warm_up_s + step_s))
             await asyncio.sleep(warm_up_s)
-            before, begin_s = await _count_stored(bed), time.perf_counter()
-        rate = (await _count_stored(bed) - before) / (time.perf_counter() - begin_s)
+            before, begin_s = await count_stored_batches(bed), time.perf_counter()
+        rate = (await count_stored_batches(bed) - before) / (time.perf_counter() - begin_s)
         capacity = max(capacity, min(rate, count))
         if rate < MIN_STORED_SHARE * count or count == MAX_CAPACITY or bed.quick:
             await _wait_for_responses(devices)
@@ -144,7 +143,7 @@ async def _find_capacity(school: School) -> float:
 
 async def measure(school: School, capacity: float, factor: float, senders: str) -> list[Figure]:
     """Offers `factor` times the capacity, while students get stuck one after the other."""
-    bed, seconds = school.bed, school.bed.seconds(STEP_S)
+    bed, seconds = school.bed, school.bed.seconds(school.bed.flood_s)
     devices = await school.take(max(round(factor * capacity), len(FACTORS)))
     stuck = devices[FACTORS.index(factor) :: len(FACTORS)]  # a student has only one alert
     sent = -sum(each.sent for each in devices)

@@ -24,6 +24,7 @@ from gaia_grpc.benchmarks import (
     devices,
     dialog,
     failover,
+    floods,
     ingest,
     interpreter,
     mixed,
@@ -38,7 +39,7 @@ from gaia_grpc.benchmarks import (
     windows,
     workers,
 )
-from gaia_grpc.benchmarks.bed import Bed, make_bed
+from gaia_grpc.benchmarks.bed import FLOOD_S, Bed, make_bed
 from gaia_grpc.benchmarks.echo import measure_echo
 from gaia_grpc.benchmarks.figures import Figure, Report
 from gaia_grpc.benchmarks.machine_speed import with_machine_speed
@@ -111,6 +112,9 @@ FRESH_CASES: Mapping[str, Case] = {
     "reconnect": devices.reconnect,
     "overload": overload.streams,
     "stub-overload": overload.stubs,
+    "task-flood": floods.tasks,
+    "open-task-flood": floods.tasks,
+    "metric-flood": floods.metrics,
     "browsers": browsers.browsers,
     "capacity": capacity.capacity,
     "passes": passes.passes,
@@ -123,7 +127,11 @@ FRESH_CASES: Mapping[str, Case] = {
     "steady": steady.steady,
 }
 """Cases that get a new cluster each, because they stop peers or fill them with data."""
+FLOODS = ("task-flood", "open-task-flood", "metric-flood")
+"""These also run if `--only` names `overload`."""
 SECURE_CASES = (
+    "task-flood",
+    "metric-flood",
     "overload",
     "stub-overload",
     "browsers",
@@ -147,6 +155,7 @@ ONLY_WHEN_NAMED = (
     "outage",
     "overload",
     "stub-overload",
+    *FLOODS,
     "million",
     "dialog",
     "term",
@@ -174,7 +183,7 @@ PROFILE = "profile"
 
 
 async def run_benchmarks(
-    only: Sequence[str], *, quick: bool, tell: Callable[[str], None]
+    only: Sequence[str], *, quick: bool, tell: Callable[[str], None], flood_s: float = FLOOD_S
 ) -> Report:
     """Runs the cases in `only`, or all; `tell` gets the name of each before it starts.
 
@@ -184,6 +193,8 @@ async def run_benchmarks(
     unknown = [name for name in only if name not in known]
     if unknown:
         raise ConfigError(f"--only: no case {unknown[0]}; there are {', '.join(known)}")
+    if "overload" in only:
+        only = (*only, *FLOODS)
     raise_limit()
     report = Report(_describe_machine(), datetime.now(UTC).strftime("%Y-%m-%d %H:%M:%S UTC"))
     begin_s = time.perf_counter()
@@ -204,6 +215,7 @@ async def run_benchmarks(
             tell(name)
             cluster = Cluster(3, secure=name in SECURE_CASES, environment=ENVIRONMENTS.get(name))
             async with make_bed(cluster, quick=quick) as bed:
+                bed.flood_s = flood_s
                 await _warm_up(bed)
                 await _run_case(report, name, FRESH_CASES[name], bed)
     if ECHO in chosen:

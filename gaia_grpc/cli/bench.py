@@ -34,6 +34,12 @@ def bench(
             "--quick", help="Run each case briefly as a test; the results are not meaningful."
         ),
     ] = False,
+    flood_s: Annotated[
+        int,
+        typer.Option(
+            "--flood-seconds", min=1, metavar="N", help="Length of each flood of `overload`."
+        ),
+    ] = 60,
     json_output: JsonOption = False,
     transport: TransportOption = None,
 ) -> int:
@@ -46,7 +52,8 @@ def bench(
 
     use_none()
     use_transport(context, transport)
-    report = run_async(run_benchmarks(only or [], quick=quick, tell=_tell), busy=True)
+    run = run_benchmarks(only or [], quick=quick, tell=_tell, flood_s=flood_s)
+    report = run_async(run, busy=True)
     page, data = write_report(report, out)
     if json_output:
         print(data.read_text(encoding="utf-8"), end="")
