@@ -33,4 +33,27 @@ mutants that no test kills by failing:
                   A test hung or its process died, and no other test failed. That is no kill.
     not applied   An error: its tests reach it only in some runs, or its line has moved since the
                   output for `--again`.
+
+Mutants don't find a missing case. Check these by reading:
+
+- Unusual members and records. Run each guard with every kind that can exist, such as learners,
+  members that are being removed, or tasks from before the cluster was secure.
+- The second time. After a recovery, let the timers run out, cause the fault again, and expect the
+  first behavior. Also cause another fault on the same object.
+- Mixed batches. Give a list items that deserve different outcomes, in both orders.
+- Changes during a gap. Break a view's stream, change records, and compare it with a fresh view.
+- Resets. Where something begins anew, first make every field differ from its default.
+- Other forms. Try each form in which libraries and other systems report a condition, for both yes
+  and no.
+- Old records. Change a setting while records of every state exist, as
+  tests/state/test_changed_settings.py does.
+- Options that have no effect. A guard requires a case in tests/cli/options/requests.txt for each
+  option of a command. Also run an option with each engine and mode.
+- The way back. Remove, narrow or lower what you added, and assert that the old value is gone.
+- An older and a newer thing of one actor, such as two claims of one session. What happens to one
+  must not count for the other.
+- Work that is half done. Check order and time between two steps, and that the error of a partly
+  applied call is true.
+- Numbers that coincide. Choose data in which all counts and orders differ. For this reason, the
+  logs of tests/state start after an outage.
 """
