@@ -1,4 +1,15 @@
-"""Decides what each column of a table is. Its heading proposes that, and its cells must agree."""
+"""Decides what each column of a table is. Its heading proposes that, and its cells must agree.
+
+Besides the columns that an export writes, these are recognised:
+
+- `choice` (A, Option 1, Antwort 1): one choice; `right` then identifies the right one.
+- `choices`, `wrongs` (Options, Incorrect answers): several choices in one cell.
+- `mark` (Correct 1, or Correct in a table with a row for each choice): whether a choice is right.
+- `picture` (Image, Audio): not imported; the question gets a note.
+- `ignore` (Category, Explanation, Time limit).
+
+Several `question` columns, such as a passage and a question about it, are joined.
+"""
 
 from __future__ import annotations
 
