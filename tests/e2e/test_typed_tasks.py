@@ -152,7 +152,7 @@ def test_the_agent_recipe_repeats_no_finished_call():
 def test_one_command_starts_the_example():
     pytest.importorskip("fastapi")
     port, fetch = free_port(), build_opener(ProxyHandler({})).open
-    command = [sys.executable, ROOT / "examples/essays/start.py", str(port)]
+    command = [sys.executable, ROOT / "examples/start.py", "essays", str(port)]
     url, essays = f"http://127.0.0.1:{port}/classes", [{"student": "s1", "text": "Ice is cold."}]
     essays += [{"student": "s2", "text": ""}, {"student": "s3", "text": "It is, because."}]
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as example:
