@@ -3,31 +3,72 @@
 import { type AlertEvent, type AlertOptions, followAlerts } from "./alerts.js";
 import type { Handler } from "./attempt.js";
 import { Cluster } from "./cluster.js";
+import { type EnsureOptions, ensure, readState } from "./dialogs.js";
+import type { Abortable, EnqueueOptions } from "./requests.js";
 import { type ConnectOptions, readSettings } from "./settings.js";
-import { type Abortable, type EnqueueOptions, enqueue, find, type Task, taskOf } from "./tasks.js";
+import { enqueue, find, type Task, taskOf } from "./tasks.js";
 import { type ServeOptions, serve } from "./worker.js";
 
 export type { Handler, Job } from "./attempt.js";
 export { Fail, GaiaError, Retry, TaskError } from "./errors.js";
+export type { MessageOptions } from "./requests.js";
 export type { OpenWait, TaskStatus } from "./status.js";
-export type { MessageOptions } from "./tasks.js";
-export type { AlertEvent, AlertOptions, ConnectOptions, EnqueueOptions, ServeOptions, Task };
+export type {
+  AlertEvent,
+  AlertOptions,
+  ConnectOptions,
+  EnqueueOptions,
+  EnsureOptions,
+  ServeOptions,
+  Task,
+};
 
-/** A client of one cluster. It needs no closing: only running calls keep the process alive. */
+/**
+ * A client of one cluster. It needs no closing: only running calls keep the process alive. An
+ * unknown option of any call is a `TypeError`, unless its value is `undefined`.
+ */
 export interface Gaia {
   /**
    * Runs a worker with one handler for each task type. Resolves after it has stopped. It ends the
    * process only by passing on a signal that the program has raised again. A handler that ignores
    * `job.signal` may still run, and keep the process alive; to prevent that, call `process.exit()`
    * after your own cleanup.
+   *
+   * If a host such as NestJS or Terminus raises its stop signal again, the process ends at most a
+   * second after `serve` has resolved. After hooks of over a second, that signal also aborts the
+   * handlers and releases their tasks. To let them finish, await `serve` in the host's first hook.
    */
   serve(handlers: Record<string, Handler>, options?: ServeOptions): Promise<void>;
-  /** Adds a task. `data` is encoded like the result of a `Handler`. */
+  /**
+   * Adds a task. `data` is encoded like the result of a `Handler`. Concurrent calls share their
+   * writes. They keep their order, unless a request exceeds 4 KiB or the cluster stalls for seconds.
+   */
   enqueue<Result = unknown>(
     type: string,
     data?: unknown,
     options?: EnqueueOptions,
   ): Promise<Task<Result>>;
+  /**
+   * Returns the task with this key, whatever its data, or else enqueues one. A completed or
+   * cancelled task is replaced. A failed one keeps the key until it is requeued. Throws
+   * `ALREADY_EXISTS` if the key's task has another type, or lacks the given `studentId`.
+   */
+  ensure<Result = unknown>(
+    type: string,
+    key: string,
+    data?: unknown,
+    options?: EnsureOptions,
+  ): Promise<Task<Result>>;
+  /**
+   * Returns the data of the flow's current round, or `undefined` if `ensure` would start anew. It
+   * needs no worker, but waits while the flow has yet to see a completed reply. Throws a `TaskError`
+   * if the flow has failed after that reply.
+   */
+  state<State = unknown>(
+    type: string,
+    key: string,
+    options?: Abortable,
+  ): Promise<State | undefined>;
   /** Returns the handle of an existing task, without a call. */
   task<Result = unknown>(id: string): Task<Result>;
   /**
@@ -55,6 +96,9 @@ export function connect(options: ConnectOptions = {}): Gaia {
   return {
     serve: (handlers, options = {}) => serve(settings, handlers, options),
     enqueue: (type, data, options = {}) => enqueue(cluster, type, data, options),
+    ensure: async (type, key, data, options = {}) =>
+      taskOf(cluster, await ensure(cluster, type, key, data, options)),
+    state: (type, key, options = {}) => readState(cluster, type, key, options),
     task: (id) => taskOf(cluster, id),
     find: (type, key, options = {}) => find(cluster, type, key, options),
     alerts: (options = {}) => followAlerts(cluster, options),

@@ -43,9 +43,9 @@ function hasRoundedInteger(json: string): boolean {
 
 /**
  * Reads JSON. No bytes mean `null`, as in the Python SDK. An error has the `name` of the data, and
- * the `accessor` that returns its bytes.
+ * any `accessor` that returns its bytes.
  */
-export function decode(data: Uint8Array, name: string, accessor: string): unknown {
+export function decode(data: Uint8Array, name: string, accessor?: string): unknown {
   let problem: string;
   try {
     const json = new TextDecoder("utf-8", { fatal: true }).decode(data) || "null";
@@ -55,7 +55,7 @@ export function decode(data: Uint8Array, name: string, accessor: string): unknow
   } catch (error) {
     problem = `is not JSON: ${(error as Error).message}`;
   }
-  throw new TypeError(`${name} ${problem}; ${accessor} has its bytes`);
+  throw new TypeError(`${name} ${problem}${accessor ? `; ${accessor} has its bytes` : ""}`);
 }
 
 export function checkNumber(name: string, value: number, least: number, most: number): void {

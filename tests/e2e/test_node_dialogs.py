@@ -1,0 +1,56 @@
+"""`ensure`, `ask` and `state` of `gaia-node`, with the role `caller`, against a Python flow."""
+
+import asyncio
+
+import pytest
+
+from gaia_grpc.app import App, Dialog
+from gaia_grpc.client import Fail, Worker, current_job
+from gaia_grpc.testing import Cluster
+from tests.e2e.test_conformance import TIMEOUT_S
+from tests.e2e.test_node_package import PATIENT_SESSIONS, add_principal, app, printed, run_tests
+
+__all__ = ["app"]
+
+flows, tutor = App(), Dialog("tutor", str, reply=str)
+
+
+@flows.task("answer")
+async def answer(question: str) -> str:
+    if question == "forbidden":
+        raise Fail("the model refuses")
+    if question == "slow":
+        await asyncio.Event().wait()
+    current_job().write(text := f"About {question}")
+    return text
+
+
+@flows.flow("chat")
+async def chat(history: list[str]) -> list[str]:
+    turn = await tutor.next(timeout=3_600)
+    if isinstance(text := await turn.reply(answer, turn.message), str):
+        history += [turn.message, text]
+    if turn.message == "bug":
+        raise Fail("a bug")
+    return history if turn.message == "bye" else chat.continue_as_new(history)
+
+
+@pytest.mark.timeout(TIMEOUT_S)
+async def test_a_caller_talks_to_a_python_flow(app, tmp_path):
+    async with (
+        Cluster(3, secure=True, settings=PATIENT_SESSIONS) as cluster,
+        cluster.client() as client,
+    ):
+        types = ("--task-type=chat", "--task-type=unserved")
+        caller = {"GAIA_CREDENTIALS": add_principal(cluster, tmp_path, "caller", *types)}
+        worker = Worker(client, name="chats", concurrency=8)
+        await flows.register(worker)
+        async with worker:
+            tests = app / "dialogs.flows.js"
+            assert await asyncio.to_thread(run_tests, app, cluster, tests, **caller) == 9
+            question, reply = "Why does ice float?", "About Why does ice float?"
+            for _ in range(2):  # the second run repeats the request
+                output = await printed(app / "tutor.js", **caller)
+                assert output == f"{reply}\n[ '{question}', '{reply}' ]\n"
+        tasks = [each async for each in client.tasks.list(student_id="ana", task_type="answer")]
+        assert len(tasks) == 1
