@@ -68,7 +68,7 @@ async def _start(key: str) -> turns.Ask:
 
 async def _start_blocking(key: str) -> turns.Ask:
     handle = await asyncio.to_thread(DBOS.start_workflow, chat_blocking)
-    return partial(asyncio.to_thread, _ask_blocking, handle.workflow_id)
+    return lambda *message: asyncio.to_thread(_ask_blocking, handle.workflow_id, *message)
 
 
 async def main(postgres_pid: int, *sizes: int) -> None:
