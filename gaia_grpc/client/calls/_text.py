@@ -19,6 +19,8 @@ def clean_text(text: str) -> str:
 
 def clean_name(text: str) -> str:
     """Returns the text as one line, with `?` for all that is not printable."""
+    if text.isprintable():
+        return text
     return "".join(letter if letter.isprintable() else "?" for letter in text)
 
 
