@@ -33,6 +33,7 @@ from gaia_grpc.cli.output import (
     error_line,
     print_cut_off,
     print_json,
+    print_note,
     print_table,
     printable,
 )
@@ -51,7 +52,7 @@ from gaia_grpc.cli.task_view import (
 from gaia_grpc.cli.workers.check import check_tasks
 from gaia_grpc.client._tasks._listing import check_options_applied
 from gaia_grpc.client.task_results import result_of
-from gaia_grpc.common.task_parts import MAX_CHILDREN
+from gaia_grpc.common.task_parts import MAX_CHILDREN, WAIT_TYPE
 from gaia_grpc.errors import ConfigError
 
 app = typer.Typer(
@@ -76,6 +77,9 @@ def list_tasks(
     newer_than: bulk.NewerOption = None,
     account: bulk.AccountOption = None,
     fair_key: bulk.FairKeyOption = None,
+    waits: Annotated[
+        bool, typer.Option("--waits", help="Also list the sleeps, signals and messages of flows.")
+    ] = False,
     newest_first: Annotated[
         bool, typer.Option("--newest-first", help="Begin with the newest task.")
     ] = False,
@@ -86,7 +90,10 @@ def list_tasks(
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
-    """List tasks by id."""
+    """List tasks by id.
+
+    Sleeps, signals and messages are listed only with --waits, --key or --type "gaia wait".
+    """
     if key == "":  # an unset shell variable would otherwise list all tasks
         raise ConfigError("--key is empty: fill it in, or leave it out")
     shared = bulk.make_filter(
@@ -102,11 +109,23 @@ def list_tasks(
         after_task_id=after,
     )
     check = partial(check_options_applied, request)
-    found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit, check)
+    has_hidden = False
+
+    def hide_wait(task: task_pb2.Task) -> bool:
+        nonlocal has_hidden
+        has_hidden |= (is_wait := task.task_type == WAIT_TYPE)
+        return is_wait
+
+    hide = None if waits or task_type or key else hide_wait
+    found = ask_all(
+        cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit, check, hide
+    )
     if json_output:
         print_json(found)
     else:
         _print_tasks(found)
+    if has_hidden:
+        print_note("sleeps, signals and messages are left out: --waits")
 
 
 def _print_tasks(found: task_pb2.ListTasksResponse) -> None:
@@ -239,7 +258,7 @@ def enqueue_task(
         bool,
         typer.Option(
             "--ensure",
-            help="Return the key's task whatever its payload; replace a completed or cancelled one.",
+            help="Return the key's task, whatever its payload, unless completed or cancelled.",
         ),
     ] = False,
     delay: Annotated[
