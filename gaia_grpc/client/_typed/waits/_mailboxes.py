@@ -47,6 +47,23 @@ class MailboxReaders:
     def __init__(self, children: Children) -> None:
         self._children = children
         self._positions: defaultdict[str, _Position] = defaultdict(_Position)
+        self.sent_ms: list[int] = []
+        """When each message that `next` has returned was sent."""
+        self._signals: dict[str, tuple[int, int]] = {}
+
+    def note_signal(self, name: str, read_before: int, wait: Task) -> None:
+        """`read_before` is the length that `sent_ms` had when the wait for it began."""
+        self._signals[name] = read_before, wait.update_time.ToMilliseconds()
+
+    def signal_without_backlog(self) -> str | None:
+        """Returns a received signal, unless an older message was read since its wait began.
+
+        A loop that reads its backlog after a stop signal needs that signal in its next round.
+        """
+        for name, (read_before, signal_ms) in self._signals.items():
+            if all(each > signal_ms for each in self.sent_ms[read_before:]):
+                return name
+        return None
 
     @property
     def read_counts(self) -> dict[str, int]:
@@ -68,6 +85,7 @@ class MailboxReaders:
             found = await perform(wait)
             if found.result:
                 position.advance(len(found.result))
+                self.sent_ms.append(found.update_time.ToMilliseconds())
             position.has_timed_out = not found.result and found.state == TASK_STATE_COMPLETED
             return found
 
