@@ -158,8 +158,9 @@ async def test_a_retry_from_the_start_can_not_discard_a_read_message():
 async def test_a_flow_whose_message_was_deleted_fails_with_the_remedy():
     store = {}
     assert await attempt(lambda: inbox.next(timeout=DAY), store, signals={inbox: ["hi"]}) == "hi"
+    store["messages"]["inbox"].clear()
     with pytest.raises(Fail, match=r"was deleted.*--from-start"):
-        await attempt(lambda: inbox.next(timeout=DAY), store, signals={inbox: []})
+        await attempt(lambda: inbox.next(timeout=DAY), store)
 
 
 async def test_wrong_arguments_are_refused():

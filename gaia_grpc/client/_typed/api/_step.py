@@ -12,6 +12,7 @@ from gaia_grpc.client._handlers._threads import in_thread
 from gaia_grpc.client._typed.replay._retrying import ErrorClasses, Retrying
 from gaia_grpc.client._typed.replay._run import current_run, misuse
 from gaia_grpc.client._typed.replay._step_call import StepCall
+from gaia_grpc.client._typed.stand_ins._clock import with_skipped_time
 from gaia_grpc.client.jobs import Fail, current
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 
@@ -52,7 +53,7 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
         if inspect.iscoroutinefunction(function):
             return await function(*args, **kwargs)
         value = await in_thread(lambda _: function(*args, **kwargs), None, name=f"step {name}")
-        return await value if inspect.isawaitable(value) else value
+        return await value if inspect.isawaitable(value) else with_skipped_time(function, value)
 
     if (run := current_run.get()) is not None:
         values = (*args, *map(kwargs.get, sorted(kwargs))) if kwargs else args

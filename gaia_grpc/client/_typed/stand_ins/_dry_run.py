@@ -19,6 +19,9 @@ class DryClaim(LocalClaim):
         super().__init__(flow, {})
         self.children = DryChildren(self, children, read_payload)
 
+    def _write(self, data: bytes) -> None:
+        """The cluster has accepted it, perhaps under a higher limit than the default."""
+
 
 class DryChildren(Children):
     """The children stay as they were read. So a new one never ends, and neither does a new step."""
