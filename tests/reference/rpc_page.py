@@ -57,7 +57,7 @@ or a message or metadata too large to be read. See
 
 Give the text of [`protos/service_config.json`](../../protos/service_config.json) to a channel whose
 target names all peers. gRPC then spreads the calls over the healthy ones. Its health checks keep
-one stream open at each peer, which counts among that peer's [streams](limits.md).
+one stream open at each peer, which counts among that peer's [streams](settings.md#limits).
 
 - **Retries.** After `UNAVAILABLE`, gRPC makes up to {RETRY_POLICY["maxAttempts"]} attempts at a
   method that this page marks as retried; at a stream only until its first message. It retries no
