@@ -73,11 +73,10 @@ def test_each_page_that_the_product_names_exists() -> None:
     assert sorted((file, page) for file, page in named if page not in PAGES) == []
 
 
-def test_the_manual_describes_each_feature_level() -> None:
-    page = PAGES["docs/reference/feature-levels.md"]
-    rows = re.findall(r"^(?:### Level|Levels) (\d+)(?: to (\d+))?", page, re.M)
-    levels = {level for low, high in rows for level in range(int(low), int(high or low) + 1)}
-    assert levels == set(range(FIRST_LEVEL, FEATURE_LEVEL + 1))
+def test_the_code_describes_each_feature_level_after_the_first() -> None:
+    source = (ROOT / "gaia_grpc/state/base/commands.py").read_text(encoding="utf-8")
+    levels = [int(level) for level in re.findall(r"^ {3}([ \d]\d)  \S", source, re.M)]
+    assert levels == list(range(FIRST_LEVEL + 1, FEATURE_LEVEL + 1))
 
 
 def test_the_manual_names_each_command_that_follows_a_school() -> None:

@@ -6,7 +6,7 @@ from tests.support.pages import FENCED, ROOT
 
 PAGES = "".join(
     (ROOT / "docs/operators" / name).read_text(encoding="utf-8")
-    for name in ("production.md", "recovery.md", "upgrade.md", "../reference/feature-levels.md")
+    for name in ("production.md", "recovery.md", "upgrade.md")
 )
 PLACES = {"first machine": (0,), "second machine": (1,), "other machines": (1, 2)}
 """Where a block is typed, by the comment in its first line."""
