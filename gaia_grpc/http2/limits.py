@@ -1,4 +1,10 @@
-"""The bounds of the transport nghttp2. docs/operators/transport.md has them as a table."""
+"""The bounds of the transport nghttp2.
+
+services/client_port.py and transport/options.py set the sizes of messages and the times of pings
+for the two ports. A call that a bound refuses had no effect; it gets UNAVAILABLE, unless it is too
+large. Many open calls lengthen garbage collections, which can start an election on a busy machine.
+`pytest -rP tests/http2/test_floods.py` prints the memory that each kind of flood takes.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +26,8 @@ class Limits:
     max_metadata_bytes: int = 16 << 10
     """Larger headers fail their call. As in HTTP/2, each field counts 32 bytes more."""
     max_header_bytes: int = 128 << 10
-    """Larger headers end their connection, since nghttp2 can't skip them."""
+    """Larger headers end their connection, since nghttp2 can't skip them. So do over 1,024 fields
+    or 9 frames."""
     keepalive_s: float = 0.0
     """A connection that is silent for so long gets a ping; 0 for never."""
     keepalive_timeout_s: float = 20.0
@@ -37,6 +44,7 @@ class Limits:
     max_resets: int = 20_000
     """Calls that a client may cancel at once. nghttp2's own 1,000 are too few for a gateway."""
     resets_per_s: int = 1_000
+    """Further cancellations. Beyond them the connection gets GOAWAY."""
     min_ping_interval_s: float = 300.0
     max_early_pings: int = 2
     """Pings that may come sooner than that while the server sends nothing, as in gRPC."""
@@ -44,9 +52,10 @@ class Limits:
     """Time for the request of a call that has only one, plus a second for each `request_rate`."""
     request_rate: int = 10_000
     max_buffered_bytes: int = 256 << 20
-    """Unread requests, unsent responses and the open calls themselves, over all connections."""
+    """Unread requests, unsent responses and the open calls themselves, over all connections.
+    Beyond it those with the most have their unfinished requests refused, or get GOAWAY."""
     max_running_bytes: int = 256 << 20
-    """Large requests whose handlers are running, over all connections."""
+    """Requests above 32 KiB whose handlers are running. Beyond it a new one is refused."""
 
     @classmethod
     def from_options(cls, options: Options, **others: Any) -> Limits:

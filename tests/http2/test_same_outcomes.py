@@ -1,4 +1,4 @@
-"""Both transports give an odd call the same code and effect, or the manual has the difference."""
+"""Both transports give an odd call the same code and effect, but for the listed differences."""
 
 from __future__ import annotations
 
@@ -10,26 +10,30 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.http2.choice import TRANSPORTS, VARIABLE
 from tests.http2.odd_calls import BODIES, HEADERS, MAX_BYTES, code_of, odd_call
-from tests.support.pages import ROOT
 from tests.support.quick_run import few
 from tests.support.served_peer import serve_peer
 
+HANGS = "open until its deadline"
 DIFFERENCES = {
-    "a header's value has a space": ["a space at the end", "a line break"],
-    "`connection`": ["a header of HTTP/1", "a wrong content length"],
-    "`content-type`": ["JSON", "no content type"],
-    "`te`": ["no te", "another scheme"],
-    "a header's name": ["a sign in a name"],
-    "a `-bin` header": ["joined base64", "no base64"],
-    "an unknown `grpc-encoding` is named": ["unused zstd"],
-    "an unknown `grpc-encoding` is used": ["zstd"],
-    "the path": ["no slash"],
-    "the flag": ["an unknown flag"],
-    "the request is missing": ["no message"],
-    "the request is cut off": ["half a message"],
+    "a space at the end": ("OK", "INTERNAL"),
+    "a line break": ("OK", "INTERNAL"),
+    "a header of HTTP/1": ("OK", "INTERNAL"),
+    "a wrong content length": ("OK", "INTERNAL"),
+    "JSON": ("OK", "INTERNAL"),
+    "no content type": ("OK", "INTERNAL"),
+    "no te": ("INTERNAL", "OK"),
+    "another scheme": ("INTERNAL", "OK"),
+    "a sign in a name": ("INTERNAL", "OK"),
+    "joined base64": ("INTERNAL", "OK"),
+    "no base64": ("INTERNAL", "OK"),
+    "unused zstd": ("INTERNAL", "OK"),
+    "zstd": ("INTERNAL", "UNIMPLEMENTED"),
+    "no slash": ("UNIMPLEMENTED", "INTERNAL"),
+    "an unknown flag": ("INVALID_ARGUMENT", "INTERNAL"),
+    "no message": (HANGS, "UNIMPLEMENTED"),
+    "half a message": (HANGS, "INTERNAL"),
 }
-"""By the beginning of their row in the manual."""
-LISTED = {name for names in DIFFERENCES.values() for name in names}
+"""The codes of grpcio and of nghttp2."""
 REQUEST = task_pb2.EnqueueTaskRequest(task_type="essay", payload=b"Ice floats").SerializeToString()
 
 
@@ -69,7 +73,8 @@ async def test_odd_calls_end_alike(peers, seed):
         assert first == second, (names, request)
         return first[0]
 
-    codes = {name: await same_code([name]) for name in [*HEADERS, *BODIES] if name not in LISTED}
+    alike = [name for name in [*HEADERS, *BODIES] if name not in DIFFERENCES]
+    codes = {name: await same_code([name]) for name in alike}
     harmless = [name for name, code in codes.items() if code == "OK"]
     for _ in range(60):
         # At most one fault of the transport, since either of two may be found first.
@@ -79,17 +84,11 @@ async def test_odd_calls_end_alike(peers, seed):
         await same_code(names, bytes(request))
 
 
-async def test_each_difference_is_as_the_manual_says(peers):
-    page = (ROOT / "docs/operators/transport.md").read_text(encoding="utf-8")
-    table = page.partition("| a call in which |")[2].partition("\n\n")[0].splitlines()[2:]
-    for row, (begin, names) in zip(table, DIFFERENCES.items(), strict=True):
-        what, *cells = [cell.strip() for cell in row.split("|")[1:-1]]
-        assert what.startswith(begin)
-        for name in names:
-            for peer, cell in zip(peers, cells, strict=True):
-                # grpcio resets a call at its deadline, or sends that status.
-                hangs = cell == "open until its deadline"
-                sent = odd_call([name], REQUEST, random.Random(0), "100m" if hangs else None)
-                code, _ = await outcome(peer, sent)
-                wanted = ("CANCELLED", "DEADLINE_EXCEEDED") if hangs else (cell.strip("`"),)
-                assert code in wanted, name
+async def test_each_difference_is_as_listed(peers):
+    for name, codes in DIFFERENCES.items():
+        for peer, listed in zip(peers, codes, strict=True):
+            # grpcio resets a call at its deadline, or sends that status.
+            hangs = listed == HANGS
+            sent = odd_call([name], REQUEST, random.Random(0), "100m" if hangs else None)
+            code, _ = await outcome(peer, sent)
+            assert code in (("CANCELLED", "DEADLINE_EXCEEDED") if hangs else (listed,)), name

@@ -3,6 +3,9 @@
 The size of a response is known only once it is made. Without room, a large response of a read is
 dropped and made again later, and one of a watch ends its stream. That of a write is always sent,
 so a write can only be refused before it begins.
+
+So concurrent claims can exceed a budget by the size of their payloads. Pages of lists that are
+still being read, and results that wait within `RunBatch`, are not counted.
 """
 
 from __future__ import annotations
