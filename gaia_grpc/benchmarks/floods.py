@@ -240,5 +240,7 @@ class Bystanders:
         stub = self._bed.client.peer(address).tasks
         wanted = task_pb2.ClaimTasksRequest(**self._own(), task_types=[WORKER_TYPE], max_tasks=1)
         for task in (await stub.ClaimTasks(wanted, timeout=TIMEOUT_S)).tasks:
-            done = task_pb2.CompleteTaskRequest(task_id=task.task_id, claim_token=task.claim_token)
+            done = task_pb2.CompleteTaskRequest(
+                task_id=task.task_id, claim_token=task.claim_token, session_id=wanted.session_id
+            )
             await stub.CompleteTask(done, timeout=TIMEOUT_S)

@@ -177,7 +177,12 @@ def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_pat
 def test_each_multiple_of_the_capacity_gets_acknowledgements_and_alerts(tmp_path, case):
     assert main(["bench", "--quick", "--only", case, "--out", str(tmp_path)]) == 0
     _, *figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
-    assert len(figures) == 12
+    floods = {each["name"]: each["value"] for each in figures[12:]}
+    figures = figures[:12]
+    assert (len(figures), len(floods)) == (12, 3 * 18 if case == "overload" else 0)
+    for name, value in floods.items():
+        assert value > 0 or not name.startswith(("capacity", "acknowledged")), name
+        assert value == 0 or not name.startswith("failed"), name
     for batches, alerts, missing in zip(figures[::3], figures[1::3], figures[2::3], strict=True):
         assert 0 < batches["operations"] <= batches["samples"]
         assert (missing["value"], missing["samples"]) == (0, alerts["samples"])

@@ -13,7 +13,6 @@ import pytest
 
 from gaia_grpc.services.port import accepting
 from gaia_grpc.services.port.arrivals import Arrivals
-from gaia_grpc.services.port.backlog import Backlog
 from tests.support.patience import PATIENCE_S
 from tests.support.skips import needs_tested_grpcio
 
@@ -26,7 +25,7 @@ class Passing(grpc.aio.ServerInterceptor):
 
 
 def new_server(interceptor=Passing, own_lanes=()):
-    return accepting.create_server(interceptor(), [], Arrivals(Backlog(float)), own_lanes)
+    return accepting.create_server(interceptor(), [], Arrivals(float), own_lanes)
 
 
 def requests_of(server):

@@ -21,8 +21,8 @@ class Port:
         self.now_s, self.load = 0.0, 1.0
         for module in (arrivals, backlog):
             monkeypatch.setattr(module, "time", SimpleNamespace(monotonic=lambda: self.now_s))
-        self.backlog = backlog.Backlog(lambda: self.load)
-        self.arrivals = arrivals.Arrivals(self.backlog)
+        self.arrivals = arrivals.Arrivals(lambda: self.load)
+        self.backlog = self.arrivals.backlog
         self.started, self.refused, self.begun = [], [], 0
 
     def call(self, method=ENQUEUE_TASK, connection="flood", timeout_s=None):
@@ -123,7 +123,7 @@ async def test_the_longest_queue_pays_for_the_limit(port):
 @pytest.mark.parametrize(("load", "is_held"), [(1.0, True), (0.1, False)])
 async def test_slow_commands_hold_back_new_work_only_at_a_busy_peer(port, load, is_held):
     port.load = load
-    port.backlog.add("command", backlog.MIN_CALLS)
+    port.backlog.add("command", backlog.MIN_ITEMS)
     port.now_s += 2.5
     new, read = port.call(timeout_s=30), port.call(READ)
     await port.work(2)
@@ -135,7 +135,7 @@ async def test_slow_commands_hold_back_new_work_only_at_a_busy_peer(port, load, 
 
 
 async def test_new_work_with_less_time_than_commands_take_is_refused_at_once(port):
-    port.backlog.add("command", backlog.MIN_CALLS)
+    port.backlog.add("command", backlog.MIN_ITEMS)
     port.now_s += 0.5
     hasty, _ = port.call(timeout_s=0.3), port.call(timeout_s=5)
     await port.work(2)

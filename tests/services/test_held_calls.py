@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import grpc
 import pytest
-from gaia.batch.v1 import batch_pb2
+from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
 from gaia.cluster.v1 import cluster_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.session.v1 import session_pb2
@@ -23,6 +23,7 @@ from tests.support.skips import needs_tested_grpcio
 from tests.support.streamed_calls import (
     answers_of,
     enqueue,
+    exchange,
     message_of,
     raw_stream,
     stream_of,
@@ -36,12 +37,16 @@ TIMED = {"timeout": TIMEOUT_S}
 
 @pytest.fixture
 def state(monkeypatch):
-    """Says whether the backlog is full, and how long its calls take."""
+    """Says whether the backlog of new work is full, and how long its calls take."""
     state = SimpleNamespace(is_full=True, needed_s=0.0)
     for name in vars(state):
         read = property(lambda _, name=name: getattr(state, name))
         monkeypatch.setattr(backlog.Backlog, name, read)
     monkeypatch.setattr(arrivals, "BEHIND_S", 0.0)
+    holds = arrivals.Arrivals.holds
+    monkeypatch.setattr(
+        arrivals.Arrivals, "holds", lambda it, lane: lane != arrivals.STREAMED and holds(it, lane)
+    )
     return state
 
 
@@ -53,11 +58,39 @@ async def stored(peer):
     return (await peer.tasks.ListTasks(task_pb2.ListTasksRequest(page_size=1000), **TIMED)).tasks
 
 
-@pytest.mark.parametrize("kind", ["task", "metrics"])
+def tasks(count):
+    return task_pb2.BatchEnqueueTasksRequest(tasks=[{"task_type": "grade"}] * count)
+
+
+def run_batch(peer, *requests):
+    message = message_of(*requests)
+    calls = zip(message.methods, message.requests, strict=True)
+    batch = batch_pb2.RunBatchRequest(calls=[{"method": m, "request": r} for m, r in calls])
+    return batch_pb2_grpc.BatchServiceStub(peer.channel).RunBatch(batch, **TIMED)
+
+
+@pytest.fixture
+def disk(peer, monkeypatch):
+    """Holds all writes until it is set. Each counts as slow, at a busy peer."""
+    monkeypatch.setattr(backlog, "LONG_WAIT_S", 0.0)
+    monkeypatch.setattr(backlog, "MIN_LOAD", 0.0)
+    disk, propose = asyncio.Event(), peer.node._propose
+
+    async def slowly(*arguments):
+        await disk.wait()
+        return await propose(*arguments)
+
+    monkeypatch.setattr(peer.node, "_propose", slowly)
+    return disk
+
+
+@pytest.mark.parametrize("kind", ["task", "tasks", "metrics"])
 async def test_a_late_call_is_refused_with_a_retry_time_and_has_no_effect(peer, state, kind):
     state.needed_s, before = 2 * TIMEOUT_S, len(peer.node.commands)
     if kind == "task":
         call = peer.tasks.EnqueueTask(enqueue(), **TIMED)
+    elif kind == "tasks":
+        call = peer.tasks.BatchEnqueueTasks(tasks(2), **TIMED)
     else:
         call = peer.metrics.PublishMetrics(
             metrics_pb2.PublishMetricsRequest(batches=[BATCH]), **TIMED
@@ -94,22 +127,57 @@ async def test_a_stop_ends_the_calls_that_wait(serve, state):
         assert not waiting(peer)
 
 
-async def test_slow_commands_of_new_work_fill_the_backlog_until_they_end(peer, monkeypatch):
-    monkeypatch.setattr(backlog, "LONG_WAIT_S", 0.0)
-    monkeypatch.setattr(backlog, "MIN_LOAD", 0.0)
-    disk, propose = asyncio.Event(), peer.node._propose
-
-    async def slowly(*arguments):
-        await disk.wait()
-        return await propose(*arguments)
-
-    monkeypatch.setattr(peer.node, "_propose", slowly)
-    stream, count = await raw_stream(peer), backlog.MIN_CALLS
-    await stream.write(message_of(*[enqueue(f"r{number}") for number in range(count)]))
+@pytest.mark.parametrize("way", ["merged", "one command", "RunBatch"])
+async def test_slow_commands_of_new_work_fill_the_backlog_until_they_end(peer, disk, way):
+    count = backlog.MIN_ITEMS
+    requests = [enqueue(f"r{number}") for number in range(count)]
+    if way == "merged":
+        call = asyncio.create_task(exchange(await raw_stream(peer), *requests))
+    elif way == "RunBatch":
+        call = run_batch(peer, *requests)
+    else:
+        call = peer.tasks.BatchEnqueueTasks(tasks(count), **TIMED)
     await eventually(lambda: peer.port.calls.backlog.is_full)
     disk.set()
-    await answers_of(stream, count)
-    assert not peer.port.calls.backlog._begun
+    await call
+    await eventually(lambda: not peer.port.calls.backlog._begun)
+
+
+@pytest.mark.parametrize("is_late", [False, True])
+async def test_only_the_new_work_of_a_batch_waits_or_is_refused(peer, state, is_late):
+    beat = session_pb2.HeartbeatRequest(session_id=(await peer.register()).session_id)
+    before = len(peer.node.commands)
+    call = run_batch(peer, enqueue("a"), beat, enqueue("b"))
+    await eventually(lambda: waiting(peer) and len(peer.node.commands) > before)
+    assert not await stored(peer)
+    state.is_full, state.needed_s = is_late, 2 * TIMEOUT_S if is_late else 0.0
+    code = REFUSED.value[0] if is_late else 0
+    assert [each.code for each in (await call).results] == [code, 0, code]
+    assert len(await stored(peer)) == (0 if is_late else 2)
+    assert peer.port.calls.arrivals.refused == (2 if is_late else 0)
+
+
+async def test_slow_calls_of_streams_hold_back_further_ones_and_a_late_one_is_refused(peer, disk):
+    first, second, third = [await raw_stream(peer) for _ in range(3)]
+    slow = [task_pb2.CancelTaskRequest(task_id="t-1")] * backlog.MIN_ITEMS
+    running = asyncio.create_task(exchange(first, *slow))
+    await eventually(lambda: peer.port.calls.arrivals.streamed_backlog.is_full)
+    [late] = await exchange(second, task_pb2.ListTasksRequest(), timeouts_ms=[1])
+    patient = asyncio.create_task(exchange(third, task_pb2.ListTasksRequest()))
+    await eventually(lambda: waiting(peer) == 1)
+    disk.set()
+    await running
+    assert (late.code, (await patient)[0].code) == (REFUSED.value[0], 0)
+
+
+async def test_heartbeats_and_status_pass_the_limit_on_calls(peer):
+    beat = session_pb2.HeartbeatRequest(session_id=(await peer.register()).session_id)
+    calls = peer.port.calls
+    calls.running += calls.limits.max_concurrent_calls
+    await peer.sessions.Heartbeat(beat, **TIMED)
+    await peer.cluster.GetStatus(cluster_pb2.GetStatusRequest(), **TIMED)
+    assert (await failure_of(peer.tasks.EnqueueTask(enqueue(), **TIMED))).code is REFUSED
+    calls.running -= calls.limits.max_concurrent_calls
 
 
 async def test_a_stream_has_all_its_waiting_work_refused_once_a_part_is_late(peer, state):

@@ -1,4 +1,4 @@
-"""The new work of one stream, while it waits for its turn in `Arrivals`."""
+"""Calls of one stream or batch, while they wait for their turn in `Arrivals`."""
 
 from __future__ import annotations
 
@@ -6,8 +6,10 @@ import asyncio
 import math
 import time
 from collections.abc import Callable
+from contextlib import closing
 from contextvars import copy_context
 
+from gaia.batch.v1 import batch_pb2
 from gaia.metrics.v1 import metrics_pb2
 from google.protobuf.message import DecodeError
 
@@ -18,13 +20,15 @@ from gaia_grpc.services.port.backlog import ENQUEUE_TASK, NEW_WORK, PUBLISH_METR
 
 CALL_BYTES = 4 << 10
 """A larger request counts as several waiting calls."""
+BATCH_WEIGHT = 10
+"""A batch that waits counts as a running call. This keeps them below half of the limit on those."""
 REFUSING_S = 0.25
 """For so long after a refusal, calls are refused that the client sent before it knew."""
 
 Start = Callable[[list[SmallCall]], object]
 
 
-def is_new_work(call: SmallCall) -> bool:
+def is_new_work(call: SmallCall | batch_pb2.BatchedCall) -> bool:
     """Metrics that may wait have their own queue, in which urgent ones overtake them."""
     if call.method != PUBLISH_METRICS:
         return call.method in NEW_WORK
@@ -37,25 +41,28 @@ def is_new_work(call: SmallCall) -> bool:
 class HeldWork:
     """Refuses all its calls if one is late, so that their retries can keep their order."""
 
-    def __init__(self, arrivals: Arrivals, stream: CallContext) -> None:
-        self.arrivals, self.stream = arrivals, stream
+    def __init__(self, arrivals: Arrivals, stream: CallContext, lane: str = ENQUEUE_TASK) -> None:
+        self.arrivals, self.stream, self._lane = arrivals, stream, lane
         self.runs: dict[_Run, None] = {}
         self._refuses_until_s = -math.inf
 
     @property
     def is_needed(self) -> bool:
-        return self.arrivals.holds_new_work or time.monotonic() < self._refuses_until_s
+        return self.arrivals.holds(self._lane) or time.monotonic() < self._refuses_until_s
 
-    def add(self, calls: list[SmallCall], start: Start, refuse: Start) -> None:
-        """Takes calls with one timeout. `start` gets them with the time that they have left."""
+    def add(self, calls: list[SmallCall], start: Start, refuse: Start, weight: int = 0) -> None:
+        """Takes calls with one timeout. `start` gets them with the time that they have left.
+
+        They count as `weight` more calls than they are.
+        """
         if time.monotonic() < self._refuses_until_s:
             self.arrivals.count_refusals(len(calls))
             refuse(calls)
             return
         run = _Run(self, calls, start, refuse)
         self.runs[run] = None
-        weight = sum(1 + len(call.request) // CALL_BYTES for call in calls)
-        self.arrivals.hold(ENQUEUE_TASK, run, weight)
+        weight += sum(1 + len(call.request) // CALL_BYTES for call in calls)
+        self.arrivals.hold(self._lane, run, weight)
 
     def cancel(self, call_ids: set[int]) -> list[int]:
         """Removes the calls with these ids that wait, and returns their ids."""
@@ -80,6 +87,15 @@ class HeldWork:
         for run in self.runs:
             run.calls = []
         self.runs.clear()
+
+
+async def has_turn(arrivals: Arrivals, batch: CallContext, calls: list[SmallCall]) -> bool:
+    """Waits for the turn of a batch's new work. Returns False if that is refused."""
+    turn: asyncio.Queue[bool] = asyncio.Queue()
+    with closing(HeldWork(arrivals, batch)) as held:
+        start, refuse = (lambda _: turn.put_nowait(True)), (lambda _: turn.put_nowait(False))
+        held.add(calls, start, refuse, BATCH_WEIGHT)
+        return await turn.get()
 
 
 class _Run:

@@ -5,7 +5,9 @@ for callers that have left. So:
 
 * probes, heartbeats, `GetStatus`, new work and all other calls each have a lane, and take turns;
 * within a lane, connections take turns, and the calls of each keep their order;
-* new work also waits while the backlog is full, which keeps the log quick for other writes;
+* new work also waits while its backlog is full, which keeps the log quick for other writes;
+* so do the other calls of streams that need a task each, which leaves time to read the streams: a
+  call's timeout begins only when it is read;
 * once calls expire in a lane, it refuses those that have little time left.
 
 So a burst or a stall refuses nothing, as long as all calls can begin in time.
@@ -17,6 +19,7 @@ import asyncio
 import math
 import time
 from collections import OrderedDict, deque
+from collections.abc import Callable
 from typing import NamedTuple
 
 import structlog
@@ -33,6 +36,8 @@ VITAL = (
 )
 OWN_LANES = frozenset((*VITAL, *NEW_WORK))
 """The methods that a transport must tell from the others."""
+STREAMED = "streamed"
+"""Stands for the methods of those other calls of streams."""
 
 MAX_WAITING = 20_000
 """Beyond it, the connections with the most waiting calls have their newest refused."""
@@ -82,10 +87,15 @@ class _Queue(deque[_Waiting]):
 
 
 class _Lane:
-    def __init__(self) -> None:
+    def __init__(self, backlog: Backlog | None = None) -> None:
+        self.backlog = backlog
         self.queues: OrderedDict[str, _Queue] = OrderedDict()
         """By connection; the first has its turn."""
-        self.behind_until_s = -math.inf
+        self.behind_until_s = self.swept_s = -math.inf
+
+    @property
+    def is_stopped(self) -> bool:
+        return self.backlog is not None and self.backlog.is_full
 
     def count_start(self, connection: str, weight: int) -> None:
         if (queue := self.queues.get(connection)) is not None:
@@ -98,21 +108,23 @@ class _Lane:
 class Arrivals:
     """Starts each call now, later or never. `refused` counts the last kind."""
 
-    def __init__(self, backlog: Backlog) -> None:
-        self.backlog = backlog
+    def __init__(self, load: Callable[[], float]) -> None:
+        self.backlog, self.streamed_backlog = Backlog(load), Backlog(load)
         self.refused = 0
-        self._new_work, self._others = _Lane(), _Lane()
+        self._new_work, self._others = _Lane(self.backlog), _Lane()
         self._lanes = {each: _Lane() for each in VITAL} | dict.fromkeys(NEW_WORK, self._new_work)
+        self._lanes[STREAMED] = _Lane(self.streamed_backlog)
         self._all_lanes = (*dict.fromkeys(self._lanes.values()), self._others)
         self._weight = self._starting = self._arrived = 0
         self._crowded_until_s = -math.inf
         self._is_due = False
         self._look: asyncio.TimerHandle | None = None
-        self._logged_s = self._swept_s = -math.inf
+        self._logged_s = -math.inf
 
-    @property
-    def holds_new_work(self) -> bool:
-        return bool(self._new_work.queues) or self.backlog.is_full
+    def holds(self, method: str) -> bool:
+        """Returns whether a call of a stream or batch must wait in the lane of that method."""
+        lane = self._lanes[method]
+        return bool(lane.queues) or lane.is_stopped
 
     @property
     def refuses_new_work(self) -> bool:
@@ -125,7 +137,7 @@ class Arrivals:
             return False
         if time.monotonic() < lane.behind_until_s:
             return False  # its deadline needs a look
-        if lane is self._new_work and self.backlog.is_full:
+        if lane.is_stopped:
             return False
         self._starting += 1
         return True
@@ -179,10 +191,10 @@ class Arrivals:
             self._crowded_until_s = now_s + CROWDED_S
         self._arrived = 0
         lanes = deque(lane for lane in self._all_lanes if lane.queues)
-        if self._new_work.queues and self.backlog.is_full:
-            lanes.remove(self._new_work)
-            if now_s >= self._swept_s + SWEEP_S:
-                self._sweep(self._new_work, now_s)
+        for lane in [each for each in lanes if each.is_stopped]:
+            lanes.remove(lane)
+            if now_s >= lane.swept_s + SWEEP_S:
+                self._sweep(lane, now_s)
             self._look = self._look or asyncio.get_running_loop().call_later(
                 LOOK_S, self._look_again
             )
@@ -215,7 +227,7 @@ class Arrivals:
                 self._refuse(self._take(lane, connection).call)
                 if self.refused >= most:
                     return
-        self._swept_s = now_s
+        lane.swept_s = now_s
 
     def _is_late(self, lane: _Lane, waiting: _Waiting, now_s: float) -> bool:
         left_s, margin_s = waiting.ends_s - now_s, 0.0

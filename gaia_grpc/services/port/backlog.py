@@ -1,19 +1,25 @@
-"""The new work that a peer has begun and not finished: tasks to add, and metrics to store."""
+"""The work that a peer has begun and not finished, such as tasks to add and metrics to store."""
 
 from __future__ import annotations
 
 import math
 import time
 from collections import OrderedDict
-from collections.abc import Callable, Hashable
+from collections.abc import Awaitable, Callable, Hashable, Mapping
+from typing import Any
 
 from gaia_grpc.services.metrics.overload import LONG_WAIT_S, MIN_LOAD
 
 ENQUEUE_TASK = "/gaia.task.v1.TaskService/EnqueueTask"
 PUBLISH_METRICS = "/gaia.metrics.v1.MetricsService/PublishMetrics"
-NEW_WORK = frozenset((ENQUEUE_TASK, PUBLISH_METRICS))
-MIN_CALLS = 64
-"""Fewer calls would not fill a round of the log."""
+NEW_WORK: Mapping[str, Callable[[Any], int]] = {
+    ENQUEUE_TASK: lambda _: 1,
+    "/gaia.task.v1.TaskService/BatchEnqueueTasks": lambda request: len(request.tasks),
+    PUBLISH_METRICS: lambda request: 0 if request.may_wait else len(request.batches),
+}
+"""The tasks or batches in a request. Metrics that may wait take long on purpose."""
+MIN_ITEMS = 64
+"""Fewer would not fill a round of the log."""
 
 
 class Backlog:
@@ -25,20 +31,31 @@ class Backlog:
     def __init__(self, load: Callable[[], float]) -> None:
         self._load = load
         self._begun: OrderedDict[Hashable, tuple[float, int]] = OrderedDict()
-        self._calls = 0
+        self._items = 0
         self._full_s, self._age_s = -math.inf, 0.0
 
-    def add(self, key: Hashable, calls: int) -> None:
-        self._begun[key] = time.monotonic(), calls
-        self._calls += calls
+    def add(self, key: Hashable, items: int) -> None:
+        if items:
+            self._begun[key] = time.monotonic(), items
+            self._items += items
 
     def remove(self, key: Hashable) -> None:
         if (begun := self._begun.pop(key, None)) is not None:
-            self._calls -= begun[1]
+            self._items -= begun[1]
+
+    async def run(
+        self, method: str, behavior: Callable[..., Awaitable[Any]], request: Any, context: object
+    ) -> Any:
+        """Runs the handler of a call that has a command of its own."""
+        self.add(key := object(), NEW_WORK[method](request))
+        try:
+            return await behavior(request, context)
+        finally:
+            self.remove(key)
 
     @property
     def is_full(self) -> bool:
-        if self._calls < MIN_CALLS:
+        if self._items < MIN_ITEMS:
             return False
         oldest_s, _ = next(iter(self._begun.values()))
         now_s = time.monotonic()
