@@ -67,7 +67,7 @@ class Caller:
             part.thaw()
         return found
 
-    async def prepare(self, *, grading=False, with_child=False):
+    async def prepare(self, *, grading=False, with_child=False, asks=False):
         """Makes a new session, claim, lock and question; returns values for any request."""
         new = f"n{next(self._numbers)}"
         student = {"classroom_id": "5b", "student_id": "ana", "app_name": "math"}
@@ -96,6 +96,8 @@ class Caller:
             [answer] = (await self.do("GetGradingWork", known)).answers
             proposal = {"verdict": 2, "marker": 2, "sure": True}
             known["marks"] = [{"answer_id": answer.answer_id, "proposal": proposal}]
+        if asks:
+            known |= {"mailbox": "tutor", "message_id": "1"}
         if with_child:
             await self.do("EnqueueChildTasks", known)
             known["idempotency_keys"] = ["first"]
@@ -170,7 +172,7 @@ async def test_a_retried_read_stores_nothing(caller):
     made = await caller.do("PutSet", known, title="Quiz", state=OPEN, questions=[NUMBER])
     await caller.do("IssueLinks", known)
     known["link_id"] = (await caller.do("ListLinks", known)).links[0].link_id
-    own = {"GetSet": {"set_id": made.set.set_id}}
+    own = {"GetSet": {"set_id": made.set.set_id}, "GetFlowState": {"idempotency_key": "ana"}}
     before = caller.state(), len(caller.peer.node.commands)
     for name in READS:
         for _ in range(2):
@@ -182,6 +184,7 @@ async def test_a_retried_read_stores_nothing(caller):
 async def test_a_retried_write_has_one_effect_whichever_field_is_left_out(caller, name):
     assert "request_id" not in METHODS[PATHS[name]].descriptor.input_type.fields_by_name
     options = {"grading": name == "ReportMarks", "with_child": name == "CancelChildTasks"}
+    options["asks"] = name == "Ask"
     known = await caller.prepare(**options)
     whole, before = request_of(name, known), caller.state()
     await caller.send(name, whole)
