@@ -43,7 +43,9 @@ async def take_turn(rig, monkeypatch):
         await eventually(lambda: entries()[-1].claim_tasks.wait_ms)
 
     def entries():
-        return [each for each in rig.node.commands[first:] if not each.HasField("record_heartbeats")]
+        return [
+            each for each in rig.node.commands[first:] if not each.HasField("record_heartbeats")
+        ]
 
     async def take_turn():
         nonlocal first

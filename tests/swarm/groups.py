@@ -35,7 +35,9 @@ GROUPS = {
     "flows": Group(
         features="""EnqueueChildTasks+CompleteTask EnqueueChildTasks+CancelChildTasks
             AddWait+SendSignal Suspend ContinueAsNew ContinueAsNew+AddWait+SendSignal
-            ContinueAsNew+WriteOutput""",
+            ContinueAsNew+WriteOutput Ensure Ask+Reply Ensure+Ask+Reply+AddWait+ContinueAsNew
+            AddWait+SendSignal+CompleteIfRead""",
+        reads="GetFlowState",
     ),
     "limits": Group(
         features="PutLimit PutLimit+DeleteLimit PutBudget CorrectBudget PutBudget+DeleteBudget",

@@ -118,6 +118,11 @@ def test_chats_continue_as_new_while_peers_crash_and_messages_arrive():
     assert_occurred(counts, "finished chats", "messages during continue_as_new")
 
 
+def test_each_question_gets_one_reply_while_peers_crash_and_workers_stop():
+    counts = simulate(5, faults=["crash"], users=["dialogs"], seconds=20)
+    assert_occurred(counts, "replies", "repeated questions", "restarted replies", "replaced chats")
+
+
 @pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
     assert_occurred(run("--first", "46", "--seeds", "2", "--plan", '{"drills": []}'), *EVENTS)

@@ -1,7 +1,8 @@
-"""Flows have children, sleep, wait for signals and messages, and continue as new."""
+"""Flows have children, sleep, wait for signals and messages, reply, and continue as new."""
 
 import random
 
+from gaia_grpc.common.task_parts import MESSAGE_SUFFIX
 from tests.swarm.choices import D
 from tests.swarm.users.names import Names
 
@@ -63,6 +64,7 @@ class Flows(Names):
                 fields["mailbox"] = self.pick("mailbox", ("chat", "chat", "g"))
                 fields["read_count"] = self.pick("read", (0, 0, 1, 2, 3), (2_000,))
                 fields["wait_index"] = self.pick("wait_index", (0, 0, 1, 2), (10_000,))
+                fields["close"] = self.may("close")
                 if (sent := self.messages.get(task.task_id)) and self.draw.random() < 0.8:
                     fields["mailbox"] = self.one(sent)
                     fields["read_count"] = self.draw.randint(0, sent.count(fields["mailbox"]))
@@ -110,3 +112,33 @@ class Flows(Names):
     def after_SendSignal(self, request, response):
         if request.mailbox:
             self.messages.setdefault(request.task_id, []).append(request.mailbox)
+
+    def Ensure(self):
+        fields = {"idempotency_key": self.pick("flow key", ("k", "k", "l")), "ensure": True}
+        return "EnqueueTask", self.new_task("task") | fields
+
+    def Ask(self):
+        task_id = self.claimed_id() if self.claims and self.draw.random() < 0.7 else self.task_id()
+        return "Ask", {
+            "task_id": task_id,
+            "mailbox": self.pick("mailbox", ("chat", "chat", "g")),
+            "message_id": str(self.draw.randrange(6)),
+            "value": self.data("value", 64 << 10) or b"1",
+            **self.options("ask", wait=lambda: {"seconds": 1}),
+        }
+
+    def after_Ask(self, request, response):
+        self.after_SendSignal(request, response)
+
+    def Reply(self):
+        def make(task):
+            found = self.log.ask(list_tasks={"parent_task_id": task.task_id, "page_size": 9}).tasks
+            ids = [each.task_id for each in found if each.idempotency_key.endswith(MESSAGE_SUFFIX)]
+            key = self.child_key() if self.draw.random() < 0.8 else ""
+            link = {"message_task_id": self.one(ids, task.task_id), "idempotency_key": key}
+            return {"tasks": [self.child(key)] if key else [], "reply_to": [link]}
+
+        return self.with_claim("EnqueueChildTasks", make)
+
+    def CompleteIfRead(self):
+        return self.with_claim("CompleteTask", lambda _: {"refuse_unread": ["chat", "g"]})

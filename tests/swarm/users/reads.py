@@ -78,6 +78,8 @@ class Reads(Names):
                 at: getattr(sent, at)
                 for at in ("classroom_id", "student_id", "app_name", "answer_key")
             }
+        elif name == "GetFlowState":
+            fields |= {"task_type": self.task_type(), "idempotency_key": self.one(("k", "l"))}
         elif name == "GetGradingWork":
             return self.with_claim(name, lambda _: {})
         return name, fields

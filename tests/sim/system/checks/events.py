@@ -24,6 +24,7 @@ RARE = (
     *("signals in programs", "sleeps in programs", "retried programs"),
     *("messages in programs", "races in programs"),
     *("finished chats", "messages during continue_as_new"),
+    *("replies", "repeated questions", "restarted replies", "replaced chats"),
 )
 
 

@@ -110,6 +110,26 @@ def rounds():
     return log
 
 
+def dialogs():
+    log, ensure = (
+        Log(),
+        {"tasks": [{"task_type": "chat", "idempotency_key": "ana"}], "ensure": True},
+    )
+    session, chat = _worker(log, "w"), log.do(enqueue_tasks=ensure).tasks.tasks[0].task_id
+    log.do(ask={"task_id": chat, "mailbox": "tutor", "message_id": "1", "value": b"1"})
+    [message] = log.ask(list_tasks={"parent_task_id": chat}).list_tasks.tasks
+    held = log.held(task := _take(log, session, "chat"))
+    link = {"message_task_id": message.task_id, "idempotency_key": "reply"}
+    reply = {"task_type": "answer", "idempotency_key": "reply"}
+    log.do(enqueue_child_tasks=held | {"tasks": [reply], "reply_to": [link]})
+    log.complete(_take(log, session, "answer"))
+    log.do(add_wait=held | {"mailbox": "tutor", "read_count": 1, "duration_ms": 9, "close": True})
+    log.complete(task)
+    log.do(enqueue_tasks=ensure)
+    log.advance(15 * DAY)
+    return log
+
+
 def woken_behind_a_backlog():
     log = Log()
     session, flow = _worker(log, "w"), log.enqueue("flow")
@@ -364,6 +384,7 @@ def deleted_student():
 
 RARE_LOGS = (
     *(attempts, evictions, flows, conversations, rounds, limits, calls, schedules),
+    dialogs,
     woken_behind_a_backlog,
     deleted_student,
     *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),

@@ -13,6 +13,7 @@ from tests.chaos.sdk_callers import SdkCallers
 from tests.chaos.streams import Listener, Source
 from tests.chaos.workload import Consumer, Producer, SettingClients, TaskRegisters
 from tests.sim.system.chat_users import Chats
+from tests.sim.system.dialog_users import Dialogs
 from tests.sim.system.flow_users import Flows
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.task_users import StubTasks, two_schools
@@ -157,5 +158,6 @@ USERS = {
     "notes": (1, Notes),
     "subscribers": (1, Subscribers),
     "chats": (0.25, Chats),
+    "dialogs": (0.25, Dialogs),
 }
 """The chance of each, and the function that adds it to a world."""
