@@ -36,7 +36,7 @@ from gaia_grpc.services.registry import SERVICES
 from gaia_grpc.testing import Cluster
 from tests.cli.test_up import READY, free_base_port, up
 from tests.support.forked_commands import gaia_program, run_python
-from tests.support.pages import Example, examples, name_of, pages
+from tests.support.pages import ROOT, Example, examples, name_of, pages
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 from tests.support.ports import free_port
@@ -85,6 +85,7 @@ class Reader:
 def test_the_first_pages_work_in_a_row_on_one_gaia_up(tmp_path):
     base = free_base_port()
     reader = Reader(tmp_path, [f"127.0.0.1:{base + port - PORTS[0]}" for port in PORTS])
+    (tmp_path / "examples").symlink_to(ROOT / "examples")
     ports = ("--base-port", str(base), "--web-port", str(free_port()))
     with up(*ports, "--data-dir", str(tmp_path / ".gaia")) as running:
         running.read_until(READY)
