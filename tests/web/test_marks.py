@@ -31,3 +31,25 @@ async def test_hand_ins_share_a_read_and_a_mark_gets_its_own(monkeypatch):
     following.cancel()
     await asyncio.wait([following])
     assert reads == [0] * (1 + marks.HAND_INS_AT_ONCE) + [1]
+
+
+async def test_the_last_question_that_goes_while_the_stream_is_broken_gets_a_read(monkeypatch):
+    reads = []
+
+    async def watch(*_):
+        yield Changes(True, WatchAnswersResponse(questions=[{"question_id": "float"}]))
+        await eventually(lambda: reads)
+        yield Changes(True, WatchAnswersResponse())
+        await asyncio.Event().wait()
+
+    async def read():
+        reads.append(None)
+
+    for name, value in {"watch_changes": watch, "PAUSE_S": 0, "PAUSE_A_READ": 0}.items():
+        monkeypatch.setattr(marks, name, value)
+    following = asyncio.create_task(marks.on_marks(SimpleNamespace(connection=None), "5b", read))
+    try:
+        await eventually(lambda: len(reads) == 2)
+    finally:
+        following.cancel()
+        await asyncio.wait([following])
