@@ -4,6 +4,7 @@ import asyncio
 import errno
 import shutil
 from dataclasses import replace
+from itertools import product
 from types import SimpleNamespace
 from unittest.mock import Mock
 
@@ -23,6 +24,8 @@ from tests.support.memory_transport import MemoryTransport
 from tests.support.virtual_cluster import LIMIT_S, pass_time, time_until, virtual_cluster
 from tests.support.virtual_time import ImmediateDisk, in_virtual_time
 
+HANDOVER_S = {"is_full": 0.2, "hangs": 0.6}
+
 
 def fill(cluster, *names):
     """Fills these disks, and gives all others space."""
@@ -30,15 +33,16 @@ def fill(cluster, *names):
         cluster.disks[name].is_full = name in names
 
 
-@pytest.mark.parametrize(("fault", "within_s"), [("is_full", 0.2), ("hangs", 0.6)])
+@pytest.mark.parametrize("faults", list(product(HANDOVER_S, repeat=2)))
 @in_virtual_time
-async def test_a_leader_hands_over_at_once_each_time_that_its_disk_fails(tmp_path, fault, within_s):
+async def test_a_leader_hands_over_at_once_each_time_that_its_disk_fails(tmp_path, faults):
     async with virtual_cluster(tmp_path) as cluster:
         status = cluster.drivers["n1"].status
-        for _ in range(2):
+        for fault in faults:
             setattr(cluster.disks["n1"], fault, True)
             await cluster.write()
-            assert await time_until(lambda: status().role is not RoleName.LEADER) < within_s
+            took_s = await time_until(lambda: status().role is not RoleName.LEADER)
+            assert took_s < HANDOVER_S[fault]
             setattr(cluster.disks["n1"], fault, False)
             successor = cluster.drivers[await cluster.leader()]
             await pass_time(ELECTION_S)

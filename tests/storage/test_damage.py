@@ -272,6 +272,8 @@ def test_a_lost_journal_is_noticed(directory: Path) -> None:
         ("UPDATE hard_state SET term=-1", "hard state row fails its check"),
         ("DELETE FROM hard_state", "hard state row is missing"),
         ("UPDATE base SET term=1", "base row fails its check"),
+        ("UPDATE base SET term=-1", "base row fails its check"),
+        ("UPDATE base SET log_index='text'", "base row fails its check"),
         ("DELETE FROM base", "base row is missing"),
         ("UPDATE meta SET value='x' WHERE key='peer_uuid'", "a meta row fails its check"),
         ("DELETE FROM meta WHERE key='boot'", "the meta row boot is missing"),

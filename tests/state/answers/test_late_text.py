@@ -66,3 +66,27 @@ def test_nor_does_any_at_an_older_level_or_a_day_later(level, later_ms):
     quiz.advance(later_ms)
     quiz.refuse(**command)
     assert quiz.machine.deletion_index == deletion_index
+
+
+def about_both(kind, order):
+    """Returns a class, and a command with one text about ana and one about ben."""
+    quiz = Quiz(("classroom.own_classes", "on"))
+    roster = {"classroom_id": ROOM, "teacher_ids": ["kim"], "student_ids": ["ana", "ben"]}
+    quiz.do(put_classroom=roster)
+    ids = [quiz.submit(student=each) for each in order]
+    names = [{"student_id": each, "name": each.title()} for each in order]
+    commands = {
+        "proposal": {"report_marks": quiz.proposals(quiz.take(), WRONG, *ids, hint=SECRET)},
+        "mark": {"mark_answers": quiz.marks(WRONG, *ids, hint=SECRET)},
+        "name": {"put_own_class": {"classroom_id": ROOM, "names": names}},
+    }
+    return quiz, commands[kind]
+
+
+@pytest.mark.parametrize("order", [("ana", "ben"), ("ben", "ana")])
+@pytest.mark.parametrize("kind", ["proposal", "mark", "name"])
+def test_late_text_beside_that_of_a_classmate_marks_the_log_too(kind, order):
+    quiz, command = about_both(kind, order)
+    quiz.do(delete_student_data={"student_id": "ana"})
+    quiz.apply_fields(**command)
+    assert quiz.machine.deletion_index == quiz.machine.applied_index

@@ -125,6 +125,13 @@ def test_a_deleted_student_leaves_no_trace_and_a_late_report_marks_the_log(room)
     assert room.ids["Ana"].encode() not in room.snapshot()
 
 
+@pytest.mark.parametrize("names", [("Ana", "Ben"), ("Ben", "Ana")])
+def test_a_deleted_students_place_beside_a_classmates_marks_the_log_for_erasure(room, names):
+    as_operator(room, **ENDS["forget"](room))
+    room.report(*map(room.place, names))
+    assert room.machine.deletion_index == room.machine.applied_index
+
+
 def test_callers_stay_within_what_is_theirs(room):
     course = {"classroom_id": "lms:1"}
     with room.caller("pat"):

@@ -258,6 +258,18 @@ def test_a_schedule_and_its_tasks_belong_to_its_creator():
     school.do(delete_schedule={"name": "job"})
 
 
+@pytest.mark.parametrize("lifetimes_ms", [(HOUR_MS, 0), (0, HOUR_MS)])
+def test_a_schedule_goes_on_while_one_token_of_its_creator_is_valid(lifetimes_ms):
+    school = with_class()
+    school.do(put_principal={"principal_id": "w3", "role": "ROLE_WORKER"})
+    for token, lifetime_ms in zip(("w3", "second"), lifetimes_ms, strict=True):
+        school.issue("w3", token, lifetime_ms=lifetime_ms)
+    with school.caller("w3"):
+        put(school)
+    lead(school, 2 * HOUR_MS)
+    assert status(school).stop_reason == ""
+
+
 def test_a_schedule_stops_with_the_rights_of_its_creator():
     school = with_class()
     school.do(put_principal={"principal_id": "w3", "role": "ROLE_WORKER"})

@@ -127,6 +127,16 @@ def test_a_flow_of_10_000_children_goes_within_the_work_of_each_entry():
     assert log.machine.deletion_index == log.machine.applied_index
 
 
+def test_each_of_two_deletions_runs_until_its_own_tasks_are_gone():
+    log = FlowLog()
+    for student_id in (ANA, BEN):
+        log.do(enqueue_tasks={"tasks": [{"task_type": "part", "student_id": student_id}] * 1_000})
+    forget(log, ANA)
+    forget(log, BEN)
+    assert listed(log, student_id=ANA)
+    assert [deletion(log, each).is_running for each in (ANA, BEN, "cem")] == [True, True, False]
+
+
 def test_her_own_dependents_become_no_dead_letters_and_those_of_others_fail():
     log = FlowLog()
     first = log.enqueue(student_id=ANA)
