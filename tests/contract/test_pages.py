@@ -22,8 +22,6 @@ MANUAL = "\n".join(PAGES.values())
 PROGRAM = add_option(make_program())
 PATH = re.compile(r"(?<![\w./-])(?:gaia_grpc|tests|protos|docs)/[\w./*-]*")
 """A path from the project's folder, in text, code or a command."""
-FORMER_PATHS = {"CHANGELOG.md": {"docs/lessons.md", "docs/browsers.md"}}
-"""Release 0.3.0 prints these, so the changelog says where they are."""
 NAMING_PAGES = ("gaia_grpc", "deploy", "protos", "js/src")
 TARGETS = re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.M)
 
@@ -45,7 +43,7 @@ def test_each_link_leads_to_a_file_and_heading(name: str) -> None:
 @pytest.mark.parametrize("name", PAGES)
 def test_each_path_exists(name: str) -> None:
     text = re.sub(r" +# .*", "", PAGES[name])  # a comment may name a file that is created then
-    paths = {found.rstrip(".") for found in PATH.findall(text)} - FORMER_PATHS.get(name, set())
+    paths = {found.rstrip(".") for found in PATH.findall(text)}
     assert [path for path in sorted(paths) if not any(ROOT.glob(path))] == []
 
 
