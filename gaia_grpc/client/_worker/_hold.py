@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import time
+from collections import OrderedDict
+
 from gaia_grpc.client.jobs import _Suspend
 
 DELAY_S = 5.0
 """Applies only while an upgrade keeps the cluster below feature level 33."""
+REPEAT_S = 60.0
 
 
 class Hold(_Suspend):
@@ -17,3 +21,20 @@ class Hold(_Suspend):
 
     def __str__(self) -> str:
         return self.reason
+
+
+class LoggedHolds:
+    """A deployment can hold thousands of tasks for one reason, and each is tried every minute."""
+
+    def __init__(self) -> None:
+        self._logged_s: OrderedDict[tuple[str, str], float] = OrderedDict()
+
+    def is_due(self, task_type: str, reason: str) -> bool:
+        """Returns True once in `REPEAT_S` for each type and reason."""
+        now_s, logged_s = time.monotonic(), self._logged_s
+        while logged_s and now_s - next(iter(logged_s.values())) >= REPEAT_S:
+            logged_s.popitem(last=False)
+        if (task_type, reason) in logged_s:
+            return False
+        logged_s[task_type, reason] = now_s
+        return True
