@@ -89,7 +89,7 @@ class Dialogs:
         request = AskRequest(mailbox=TUTOR.name, message_id=question, value=JSON.encode(question))
         while True:
             self._world.announce()
-            flow = await retried(partial(_dialogs.ensure, client.connection, spec))
+            flow = await retried(partial(_dialogs.ensure, client.connection, spec, lambda: spec))
             request.task_id = flow.task_id
             self._note_progress()
             self._world.announce()
