@@ -521,8 +521,9 @@ async def test_a_retrying_step_discards_the_output_of_a_failed_try_and_books_its
         await step("ask", retrying(ask), "ice")
 
     monkeypatch.setattr("gaia_grpc.client._typed.replay._retrying.FIRST_DELAY_S", 0)
-    monkeypatch.setattr("gaia_grpc.client._worker._reports.RELEASE_PAUSE_S", 0)
-    async with rig.worker():
+    # The next try needs the only slot, so the worker must not leave the task to others.
+    monkeypatch.setattr("gaia_grpc.client._worker._reports.RELEASE_PAUSE_S", 3 * TIMEOUT_S)
+    async with rig.worker(concurrency=1):
         task = await rig.run(mark, None)
         text = "".join([each.text async for each in mark.handle(task.task_id).output()])
     assert (text, task.retry_count, task.usage.cost_micros) == ("[hello][ice]", 0, 1_000_000)
