@@ -15,6 +15,7 @@ from tests.support.served_peer import TIMEOUT_S, eventually
 pytestmark = pytest.mark.twin_only
 
 tutor = Dialog("tutor", str, reply=str)
+STATS = "GetQueueStatsResponse"
 
 
 @pytest.fixture
@@ -40,7 +41,9 @@ async def take_turn(rig, monkeypatch):
     async def rest():
         """Waits until the flow waits for a message, and the worker for a task."""
         await blocked(rig, handle.task_id)
-        await eventually(lambda: entries()[-1].claim_tasks.wait_ms)
+        await eventually(lambda: not worker._running)
+        while not (await rig.tasks.stats()).waiting_claims:  # noqa: ASYNC110
+            await asyncio.sleep(0.001)
 
     def entries():
         return [
@@ -52,10 +55,12 @@ async def take_turn(rig, monkeypatch):
         first, responses[:] = len(rig.node.commands), []
         await (await handle.ask(tutor, "x" * 100)).result(timeout=TIMEOUT_S)
         await rest()
-        return entries(), sum(each.ByteSize() for each in responses)
+        return entries(), sum(
+            each.ByteSize() for each in responses if each.DESCRIPTOR.name != STATS
+        )
 
     monkeypatch.setattr(rig.client.connection, "call", call)
-    async with rig.worker(concurrency=8, claim_wait=60):
+    async with rig.worker(concurrency=8, claim_wait=60) as worker:
         first, handle = 0, await chat.ensure("ana", [])
         await rest()
         yield take_turn

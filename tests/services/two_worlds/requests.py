@@ -117,7 +117,11 @@ class Requests:
         if message.DESCRIPTOR.name == "EnqueueChildTasksRequest":
             del message.tasks[:]
             message.tasks.add(task_type="part", idempotency_key=draw.choice("ab"))
-        if message.DESCRIPTOR.name == "SendSignalRequest":
+            if draw.random() < 0.8:  # few of the drawn ids are those of messages
+                del message.reply_to[:]
+        if message.DESCRIPTOR.name == "GetFlowStateRequest" or getattr(message, "ensure", False):
+            message.idempotency_key = about.get("idempotency_key", "a")
+        if message.DESCRIPTOR.name in ("SendSignalRequest", "AskRequest"):
             message.value = draw.choice([b"1", b"2"])
             message.message_id = draw.choice("ab") if message.mailbox else ""
         if message.DESCRIPTOR.name in ("SendSignalRequest", "AddWaitRequest") and message.mailbox:

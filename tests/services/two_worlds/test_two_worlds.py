@@ -133,7 +133,7 @@ async def explore(worlds, seed, only=()):
             assert not METHODS[path].reads
             before, records = records, world.records()
             kept = [[each for each in at if not world.may_change(each)] for at in (before, records)]
-            if path.endswith("/SendSignal"):  # a worker may signal the task of another
+            if path.endswith(("/SendSignal", "/Ask")):  # a worker may send to the task of another
                 kept = [[each for each in at if not is_task(each, request.task_id)] for at in kept]
             require_same(*kept, "the call changed things of others", path, request)
             own = list(filter(world.may_change, records))
