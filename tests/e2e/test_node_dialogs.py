@@ -47,7 +47,7 @@ async def test_a_caller_talks_to_a_python_flow(app, tmp_path):
         await flows.register(worker)
         async with worker:
             tests = app / "dialogs.flows.js"
-            assert await asyncio.to_thread(run_tests, app, cluster, tests, **caller) == 9
+            assert await asyncio.to_thread(run_tests, app, cluster, tests, **caller) == 10
             question, reply = "Why does ice float?", "About Why does ice float?"
             for _ in range(2):  # the second run repeats the request
                 output = await printed(app / "tutor.js", **caller)

@@ -89,6 +89,14 @@ describe("ensure", () => {
     assert.equal(JSON.stringify(await gaia.state("unserved", key)), '{"b":1,"a":2}');
   });
 
+  it("encodes its data only to start a flow, but always checks its options", async () => {
+    const key = randomUUID();
+    const { id } = await gaia.ensure("unserved", key, null);
+    const data = { toJSON: () => assert.fail("the data was encoded") };
+    assert.equal((await gaia.ensure("unserved", key, data)).id, id);
+    await assert.rejects(gaia.ensure("unserved", key, null, { priority: 5000 }), /priority/);
+  });
+
   it("refuses a flow of another type or student", async () => {
     const key = randomUUID();
     const { id } = await gaia.ensure("unserved", key, null, { studentId: "ben" });
