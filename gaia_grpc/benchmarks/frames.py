@@ -11,8 +11,9 @@ import itertools
 import struct
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from gaia_grpc.common.addresses import split_address
@@ -27,6 +28,7 @@ HEAD = struct.Struct(">IBI")
 """A frame's length with its type, its flags, and its stream."""
 FIRST_WINDOW_BYTES = 65_535
 CANCEL = (8).to_bytes(4)
+LITERAL, INDEXED_LITERAL, NEWEST_INDEX = b"\x00", b"\x40", 0x80 | 62
 TICK_S = 0.005
 MAX_CALLS_A_TICK = 500
 
@@ -39,6 +41,10 @@ def _literal(text: str) -> bytes:
     """Encodes a string of up to 254 bytes for HPACK."""
     size = len(text)
     return bytes((size,) if size < 127 else (127, size - 127)) + text.encode()
+
+
+def _field(kind: bytes, name: str, value: str) -> bytes:
+    return kind + _literal(name) + _literal(value)
 
 
 @dataclass(slots=True)
@@ -54,7 +60,10 @@ class Counts:
 
 
 class _Connection(asyncio.Protocol):
-    def __init__(self) -> None:
+    def __init__(self, fields: Mapping[str, str]) -> None:
+        self._headers = b"".join(_field(INDEXED_LITERAL, *each) for each in fields.items())
+        self._indexes = bytes(range(NEWEST_INDEX, NEWEST_INDEX + len(fields)))[::-1]
+        """Like those of a stub, later calls only refer to the headers of the first."""
         self.calls: dict[int, Counts] = {}
         """The open streams, each with the counts of the step that sent it."""
         self._streams = itertools.count(1, 2)
@@ -66,7 +75,7 @@ class _Connection(asyncio.Protocol):
         room = _frame(WINDOW_UPDATE, 0, 0, (1 << 30).to_bytes(4))
         transport.write(PREFACE + _frame(SETTINGS, 0, 0) + room)
 
-    def call(self, headers: bytes, request: bytes, counts: Counts) -> int:
+    def call(self, timeout: bytes, request: bytes, counts: Counts) -> int:
         stream, message = next(self._streams), b"\0" + len(request).to_bytes(4) + request
         self.calls[stream] = counts
         counts.sent += 1
@@ -74,7 +83,8 @@ class _Connection(asyncio.Protocol):
             self.calls.pop(stream).timed_out += 1  # a stub would wait for flow control
         else:
             self._window_bytes -= len(message)
-            first = _frame(HEADERS, END_HEADERS, stream, headers)
+            first = _frame(HEADERS, END_HEADERS, stream, self._headers + timeout)
+            self._headers = self._indexes
             self.transport.write(first + _frame(DATA, END_STREAM, stream, message))
         return stream
 
@@ -124,8 +134,9 @@ class Callers:
         if (credentials := self._credentials) is not None:
             context = client_context(credentials.ca, None)
             tls = {"ssl": context, "server_hostname": credentials.server_name or None}
+        new = partial(_Connection, self._fields())
         for address in itertools.islice(itertools.cycle(addresses), count):
-            _, made = await loop.create_connection(_Connection, *split_address(address), **tls)
+            _, made = await loop.create_connection(new, *split_address(address), **tls)
             self._connections.append(made)
 
     def close(self) -> None:
@@ -136,13 +147,15 @@ class Callers:
         self, seconds: float, timeout_s: float | None, *, rate: float = 0, in_flight: int = 0
     ) -> Counts:
         """Makes `rate` calls a second, or keeps some open. Later responses change the result."""
-        counts, headers, began_s = Counts(), self._headers(timeout_s), time.monotonic()
+        counts, timeout, began_s = Counts(), b"", time.monotonic()
+        if timeout_s is not None:
+            timeout = _field(LITERAL, "grpc-timeout", f"{round(timeout_s * 1000)}m")
         while (now_s := time.monotonic()) < began_s + seconds:
             due = in_flight - counts.open if in_flight else (now_s - began_s) * rate - counts.sent
             for _ in range(min(int(due), MAX_CALLS_A_TICK)):
                 self._connections.rotate()
                 connection = self._connections[0]
-                stream = connection.call(headers, self._make_request(), counts)
+                stream = connection.call(timeout, self._make_request(), counts)
                 if timeout_s is not None:
                     self._deadlines.append((now_s + timeout_s, connection, stream))
             await self._tick()
@@ -160,7 +173,7 @@ class Callers:
             _, connection, stream = self._deadlines.popleft()
             connection.expire(stream)
 
-    def _headers(self, timeout_s: float | None) -> bytes:
+    def _fields(self) -> dict[str, str]:
         fields = {
             ":method": "POST",
             ":scheme": "http" if self._credentials is None else "https",
@@ -169,8 +182,6 @@ class Callers:
             "content-type": "application/grpc",
             "te": "trailers",
         }
-        if timeout_s is not None:
-            fields["grpc-timeout"] = f"{round(timeout_s * 1000)}m"
         if self._credentials is not None:
             fields[HEADER] = f"Bearer {self._credentials.token}"
-        return b"".join(b"\0" + _literal(name) + _literal(value) for name, value in fields.items())
+        return fields
