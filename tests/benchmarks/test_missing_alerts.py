@@ -17,7 +17,7 @@ class FakeSchool:
         self._heard = heard
         self._events = asyncio.Queue()
         client = SimpleNamespace(alerts=self, cluster=self)
-        self.bed = SimpleNamespace(client=client, pids=[], seconds=lambda _: 0.05)
+        self.bed = SimpleNamespace(client=client, pids=[], flood_s=60, seconds=lambda _: 0.05)
 
     async def take(self, count):
         return [FakeDevice(number, self) for number in range(count)]
