@@ -1,7 +1,7 @@
 """Ask, ensure and the state of a flow. Users rely on these properties:
 
 1. Each Ask gets a reply or a refusal. None waits for a finished flow, or past its message's round.
-2. While it is retained, a message id has at most one reply across the flows of a key.
+2. A message id has at most one reply across the flows of a key, while both are retained.
 3. A reader's text after its last `restarted` is the output of the reply's last attempt.
 4. In the manual's recipe, the state has each completed reply, once and in order.
 5. No flow completes after a timeout with an unread message of SendSignal.
