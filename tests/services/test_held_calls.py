@@ -16,6 +16,7 @@ from grpc_health.v1 import health_pb2
 
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.services.batches import held
+from gaia_grpc.services.open_call import SHED
 from gaia_grpc.services.port import arrivals, backlog
 from tests.services.test_access import BATCH
 from tests.support.served_peer import TIMEOUT_S, eventually, failure_of
@@ -188,6 +189,20 @@ async def test_a_stream_has_all_its_waiting_work_refused_once_a_part_is_late(pee
     assert [each.code for each in await answers_of(stream, 2)] == [REFUSED.value[0]] * 2
     state.is_full = False
     assert (len(await stored(peer)), peer.port.calls.arrivals.refused) == (0, 2)
+
+
+async def test_work_that_was_sent_before_a_refusal_arrived_does_not_overtake_the_retry(
+    peer, state, monkeypatch
+):
+    clock = SimpleNamespace(now_s=0.0)
+    monkeypatch.setattr(held, "time", SimpleNamespace(monotonic=lambda: clock.now_s))
+    stream, state.needed_s = await raw_stream(peer), 2 * TIMEOUT_S
+    [first] = await exchange(stream, enqueue("a"))
+    state.is_full, clock.now_s = False, 0.9
+    [second] = await exchange(stream, enqueue("b"))
+    clock.now_s = SHED.retry_after_ms / 1000
+    retries = await exchange(stream, enqueue("a"), enqueue("b"))
+    assert [each.code for each in (first, second, *retries)] == [REFUSED.value[0]] * 2 + [0, 0]
 
 
 async def test_a_call_that_was_cancelled_while_it_waited_on_a_stream_is_not_stored(peer, state):

@@ -22,8 +22,9 @@ CALL_BYTES = 4 << 10
 """A larger request counts as several waiting calls."""
 BATCH_WEIGHT = 10
 """A batch that waits counts as a running call. This keeps them below half of the limit on those."""
-REFUSING_S = 0.25
-"""For so long after a refusal, calls are refused that the client sent before it knew."""
+REFUSING_S = 1.0
+"""The retry time of a refusal. So long new work is refused that the client sent before it knew,
+and that would overtake the retries. A busy peer may take most of that time to read it."""
 
 Start = Callable[[list[SmallCall]], object]
 
@@ -75,7 +76,8 @@ class HeldWork:
         return found
 
     def refuse_all(self) -> None:
-        self._refuses_until_s = time.monotonic() + REFUSING_S
+        if self._lane in NEW_WORK:
+            self._refuses_until_s = time.monotonic() + REFUSING_S
         runs, self.runs = self.runs, {}
         # `Arrivals` has counted the first.
         self.arrivals.count_refusals(sum(len(run.calls) for run in runs) - 1)
