@@ -299,13 +299,19 @@ async def test_changed_calls_repeat_no_effect_and_a_rollback_gives_the_first_res
     assert "held" in ends
 
 
+@in_virtual_time
+async def test_rare_programs_in_which_concurrent_steps_follow_a_removed_call():
+    for seed in (1_318, 2_704, 3_872):
+        await deploy_and_roll_back(World(seed))
+
+
 SHAPES = "alone", "branch", "concurrent", "concurrent branch"
 """The patch may be in a branch, and other steps may run beside the whole function."""
 RARE_TURNS = [
     *((seed, "alone") for first in (1_950, 2_550, 3_450) for seed in range(first, first + 25)),
     (2_739, "alone"),
     (84, "branch"),
-    *((seed, "concurrent") for seed in (2, 146, 289, 501)),
+    *((seed, "concurrent") for seed in (2, 146, 289, 501, 3_450, 4_978)),
     *((seed, "concurrent branch") for seed in (275, 1_887)),
 ]
 """With each of these, or one in each range, a flow has stayed held."""

@@ -83,6 +83,60 @@ async def test_a_hold_names_both_calls_and_a_rollback_ends_it(old, new, call, st
     assert flow.calls == ["z"]
 
 
+async def in_task_group(calls):
+    async with asyncio.TaskGroup() as group:
+        for each in calls:
+            group.create_task(each)
+
+
+JOINS = {
+    "gather": lambda calls: asyncio.gather(*calls),
+    "wait": lambda calls: asyncio.wait([asyncio.create_task(each) for each in calls]),
+    "wait_for": lambda calls: asyncio.wait_for(asyncio.gather(*calls), 60),
+    "task": lambda calls: asyncio.create_task(in_task_group(calls)),
+    "group": in_task_group,
+}
+
+
+@pytest.mark.parametrize("join", JOINS)
+@pytest.mark.parametrize(
+    ("old", "stored"), [("charge sleep:w", "step 'charge'"), ("map:charge", "map 'charge'")]
+)
+async def test_concurrent_steps_that_replace_a_stored_call_are_held(join, old, stored):
+    async def body():
+        await JOINS[join]([step(name, flow.mark, name) for name in ("card", "mail")])
+
+    await (flow := Flow()).begin(flow.sequence(old))
+    await flow.assert_held(body, f"the step 'card' where it had called the {stored}")
+    await attempt(flow.sequence(f"{old} z"), flow.store)
+    assert flow.calls == ["z"]
+
+
+@in_virtual_time
+async def test_a_branch_may_overtake_a_stored_call_that_the_function_can_still_reach():
+    async def body():
+        lock = asyncio.Lock()
+
+        async def prefetch():
+            await step("plan", asyncio.sleep, 5)
+            async with lock:
+                await step("picture", asyncio.sleep, 60)
+
+        async with asyncio.TaskGroup() as group:
+            group.create_task(prefetch())
+            await asyncio.sleep(2)
+            async with lock:
+                await step("text", asyncio.sleep, 10)
+        return "done"
+
+    run = asyncio.create_task(run_once(body, store := {}))
+    await asyncio.wait([run], timeout=30)
+    run.cancel()
+    await asyncio.wait([run])
+    assert b'"text"' in store["checkpoint"]
+    assert await attempt(body, store) == "done"
+
+
 async def test_a_wait_that_a_branch_of_a_held_run_begins_does_not_end_the_hold():
     async def body():
         branches.append(asyncio.create_task(verdict.wait(timeout=DAY)))
