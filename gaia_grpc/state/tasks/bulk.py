@@ -348,7 +348,9 @@ def _is_protected(
         return outcomes.is_used_since_cancel(task)
     if body.action == REQUEUE:
         return outcomes.is_used(task)
-    return outcomes.is_awaited(task) if body.action == CANCEL else outcomes.is_needed(task)
+    if body.action == CANCEL:
+        return outcomes.is_awaited(task)
+    return outcomes.is_needed(task) or outcomes.holds_message_id(task)
 
 
 def _selection(body: task_pb2.BulkUpdateTasksRequest) -> task_pb2.BulkUpdateTasksRequest:
