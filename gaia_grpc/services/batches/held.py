@@ -25,8 +25,6 @@ BATCH_WEIGHT = 10
 REFUSING_S = 1.0
 """The retry time of a refusal. So long new work is refused that the client sent before it knew,
 and that would overtake the retries. A busy peer may take most of that time to read it."""
-REFUSING_OTHERS_S = 0.25
-"""The same for other calls, only because such a refusal costs far less than one from a lane."""
 
 Start = Callable[[list[SmallCall]], object]
 
@@ -78,8 +76,8 @@ class HeldWork:
         return found
 
     def refuse_all(self) -> None:
-        refusing_s = REFUSING_S if self._lane in NEW_WORK else REFUSING_OTHERS_S
-        self._refuses_until_s = time.monotonic() + refusing_s
+        if self._lane in NEW_WORK:
+            self._refuses_until_s = time.monotonic() + REFUSING_S
         runs, self.runs = self.runs, {}
         # `Arrivals` has counted the first.
         self.arrivals.count_refusals(sum(len(run.calls) for run in runs) - 1)
