@@ -81,6 +81,11 @@ class TestNewCluster:
         assert links() == old_links
         assert set(host.containers()) == ALL
 
+    def test_the_backups_outlive_the_other_volumes(self):
+        shell(inline("docker compose down --volumes"))
+        assert shell("docker volume ls --quiet --filter name=gaia_").split() == ["gaia_backups"]
+        shell(blocks("Restore")[0])
+
 
 def images():
     return {each["Image"] for each in host.containers().values()}

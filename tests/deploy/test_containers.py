@@ -106,6 +106,15 @@ def test_compose_keeps_the_volumes_of_earlier_releases():
     assert mounts == {name: (f"gaia_{each}", "/var/lib/gaia") for name, each in released.items()}
 
 
+def test_compose_deletes_no_backup_with_its_volumes():
+    """`down --volumes` spares only external volumes, which `up` does not create."""
+    [name] = [each["name"] for each in read_compose()["volumes"].values() if each.get("external")]
+    manual = (ROOT / "docs/operators/containers.md").read_text()
+    assert name == "gaia_backups"
+    assert manual.index(f"docker volume create {name}") < manual.index("docker compose up")
+    assert name not in str(read_compose(GAIA_BACKUPS="/mnt/backup/gaia")["volumes"])
+
+
 def test_compose_passes_a_pinned_feature_level_to_each_peer():
     pin = "GAIA_CONSENSUS_MAX_FEATURE_LEVEL"
     services = read_compose(**{pin: "27"})["services"]
