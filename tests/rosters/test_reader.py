@@ -282,6 +282,54 @@ def test_two_people_with_one_id_are_refused(tmp_path, column, role, second, is_r
     assert roster.teacher_ids | roster.student_ids == (set() if is_refused else {"x"})
 
 
+@pytest.mark.parametrize(
+    ("first", "second", "is_refused"),
+    [
+        ("Kim,Novak,kim@oak.example", "Kim,Novak,kim@oak.example", False),
+        ("Kim,Novak,kim@oak.example", "Kai,Novak,kim@oak.example", True),
+        ("Kim,Novak,kim@oak.example", "Kim,Novak,kim2@oak.example", True),
+        ("Kim,Novak,", "Kim,Novak,", True),
+        ("Kim,Novak,none", "Kim,Novak,none", True),
+        (",Novak,kim@oak.example", ",Novak,kim@oak.example", True),
+    ],
+)
+@pytest.mark.parametrize("role", ["teacher", "student"])
+def test_a_record_at_each_of_two_schools_is_one_person(tmp_path, role, first, second, is_refused):
+    head = "sourcedId,role,username,givenName,familyName,email"
+    users = f"{head}\np1,{role},knovak,{first}\np2,{role},knovak,{second}\n"
+    classes = "sourcedId,title\n5b,Maths\n6a,Art\n"
+    folder = one_class(tmp_path, f"5b,p1,{role},,\n6a,p2,{role},,\n", users=users, classes=classes)
+    export = read_export(folder, TODAY_MS, id_column="username")
+    assert len(export.defects) == is_refused
+    members = [[*each.teacher_ids, *each.student_ids] for each in export.rosters.values()]
+    assert members == [[] if is_refused else ["knovak"]] * 2
+
+
+def test_a_teacher_of_two_schools_is_one_person_in_school_data_sync(tmp_path):
+    rows = "".join(f"{key},Kim,Novak,kim@oak.example\n" for key in ("u-kim", "u-kim2"))
+    teachers = {"Teacher.csv": f"SIS ID,First Name,Last Name,Username\n{rows}"}
+    folder = write(tmp_path / "export", SCHOOL_DATA_SYNC | teachers)
+    export = read_export(folder, TODAY_MS, id_column="username")
+    assert (export.defects, export.rosters["c-5b"].teacher_ids) == ([], {"kim@oak.example"})
+
+
+def test_a_student_with_the_name_and_address_of_a_teacher_is_another_person(tmp_path):
+    rows = "p1,teacher,Kim,Novak,kim@oak.example\np2,student,Kim,Novak,kim@oak.example\n"
+    users = f"sourcedId,role,givenName,familyName,email\n{rows}"
+    folder = one_class(tmp_path, "5b,p1,teacher,,\n5b,p2,student,,\n", users=users)
+    [defect] = read_export(folder, TODAY_MS, id_column="email").defects
+    assert "2 people have the email" in defect
+
+
+@pytest.mark.parametrize(
+    ("last", "is_cut"), [("5b,ben,student", False), ("5b,ben,student,2025-09-01", True)]
+)
+def test_rows_that_omit_their_empty_cells_need_no_last_line_end(tmp_path, last, is_cut):
+    export = read_export(one_class(tmp_path, f"5b,ana,student\n{last}"), TODAY_MS)
+    assert ["is cut off" in each for each in export.defects] == [True] * is_cut
+    assert export.rosters["5b"].student_ids == {"ana", "ben"}
+
+
 def test_enrollments_show_who_shares_an_id_and_who_has_two(tmp_path):
     users = "sourcedId,username\ns1,jsmith\ns2,jsmith\ns3,ana\ns3,eva\n"
     folder = one_class(tmp_path, "5b,s1,student,,\n5b,s2,student,,\n5b,s3,student,,\n", users=users)
