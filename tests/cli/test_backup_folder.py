@@ -149,7 +149,7 @@ def test_contents_count_each_thing_once_and_go_by_the_calendar() -> None:
     advice = contents.advise_after_restore(found, found.find_valid_tokens(NOON_MS + DAY_MS))
     assert "2026-09-01 12:00:00" in advice
     assert "teacher: kim, lee\n" in advice
-    assert "personal links are revoked" in advice
+    assert "students' personal links are revoked" in advice
     assert "gaia schedules\n" in advice
     assert ("gaia tasks delete" in advice, "gaia lms list" in advice) == (True, True)
 

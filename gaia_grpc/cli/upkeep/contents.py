@@ -41,7 +41,7 @@ def advise_after_restore(contents: Contents, valid: Sequence[Principal]) -> str:
         "    gaia classrooms forget-student ID --yes",
         "- Tasks that were deleted since then are back. Delete them again: gaia tasks delete",
         "- Rosters are those of that time. Import the newest ones again.",
-        "- All join codes and personal links are revoked. Teachers must hand out new ones.",
+        "- Join codes and students' personal links are revoked. Teachers must hand out new ones.",
         "- Schedules and pauses are those of that time. Before you start the workers, check:",
         "    gaia schedules",
         "    gaia tasks policy",
