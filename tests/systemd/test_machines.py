@@ -288,6 +288,7 @@ def test_the_last_release_is_upgraded_with_a_roll_back_and_its_nightly_jobs_go_o
     school.one_after_another(replace, first)
     assert school.status()["softwareVersion"] == __version__
     work_through_a_night(school)
+    first.run("gaia init")  # as for the night's new names; it writes this version's units
 
     school.one_after_another(*blocks("Roll back"), first)
     assert school.status()["softwareVersion"] == old["softwareVersion"] == RELEASE
