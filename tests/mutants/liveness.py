@@ -46,7 +46,7 @@ BUGS = (
         "async with self._ingress.quorum.required():", "if True:",
     ),
     (
-        "GetWork waits on without a quorum", "gaia_grpc/services/answers/waiting.py", CHAOS,
+        "GetWork waits on without a quorum", "gaia_grpc/services/long_polls.py", CHAOS,
         "async with timeout, ingress.quorum.required():", "async with timeout:",
     ),
 )  # fmt: skip

@@ -26,14 +26,14 @@ STREAMS = {
     "WatchSessions": {},
     "WatchTasks": {},
 }
-WAITS = ("ClaimTasks", "AcquireLock", "GetMark", "GetWork", "GetJoin")
+WAITS = ("ClaimTasks", "AcquireLock", "GetMark", "GetWork", "GetJoin", "Ask", "GetFlowState")
 AT_ONCE = (("gaia-require-leader", "true"),)
 
 
 class Peer:
-    def __init__(self):
+    def __init__(self, **config):
         self.node, self.sent, self.calls = FakeNode(), [], []
-        self.services = PublicServices(self.node, peer_config())
+        self.services = PublicServices(self.node, peer_config(**config))
 
     async def _send(self, message):
         self.sent.append(message)
@@ -66,13 +66,36 @@ class Peer:
             key = {**ANA, "app_name": "quiz", "answer_key": "k"}
             await self.call("SubmitAnswer", **key, question_id="q", text="Because.")
             return key
+        if method in ("Ask", "GetFlowState"):
+            return await self._waiting_for_flow(method)
         fields = ANA if method == "GetWork" else ROOM
         return {**fields, "known_version": (await self.call(method, **fields)).version}
 
+    async def _waiting_for_flow(self, method):
+        key = {"task_type": "chat", "idempotency_key": "ana"}
+        flow_id = (await self.call("EnqueueTask", **key, ensure=True)).task.task_id
+        question = {"task_id": flow_id, "mailbox": "tutor", "message_id": "1", "value": b"1"}
+        if method == "Ask":
+            return question
+        await self.call("Ask", **question)
+        [message] = (await self.call("ListTasks", parent_task_id=flow_id)).tasks
+
+        async def claim(name):
+            registered = await self.call("RegisterSession", name=name)
+            session = {"session_id": registered.session.session_id}
+            [task] = (await self.call("ClaimTasks", **session)).tasks
+            return {"task_id": task.task_id, "claim_token": task.claim_token, **session}
+
+        reply = {"task_type": "answer", "idempotency_key": "reply"}
+        link = {"message_task_id": message.task_id, "idempotency_key": "reply"}
+        await self.call("EnqueueChildTasks", **await claim("a"), tasks=[reply], reply_to=[link])
+        await self.call("CompleteTask", **await claim("b"))
+        return key
+
 
 @asynccontextmanager
-async def running_peer():
-    peer = Peer()
+async def running_peer(**config):
+    peer = Peer(**config)
     health = HealthService(peer.node, (), peer.services.quorum)
     health.start()
     await peer.call("PutClassroom", **ROOM, student_ids=["ana"])
@@ -116,6 +139,20 @@ async def test_elections_end_nothing_and_a_lost_quorum_ends_all_but_the_status(m
         await peer.stay(0.2, writable=False)
         assert_no_quorum(call)
         assert not status.done()
+
+
+@pytest.mark.parametrize("method", ["Ask", "GetFlowState"])
+@in_virtual_time
+async def test_calls_that_wait_for_a_flow_leave_room_for_workers_and_end_at_a_stop(method):
+    async with running_peer(max_concurrent_calls=6) as peer:
+        fields = {**await peer.waiting_request(method), "wait": {"seconds": 20}}
+        calls = [peer.call(method, **fields) for _ in range(3)]
+        await peer.stay(1, writable=True)
+        [refused] = [each for each in calls if each.done()]
+        assert refused.exception().wire.code == grpc.StatusCode.RESOURCE_EXHAUSTED
+        peer.services.end_waits()
+        await peer.stay(0.01, writable=True)
+        assert [each.exception() for each in calls if each is not refused] == [None, None]
 
 
 @in_virtual_time

@@ -5,28 +5,23 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import Any, Final
+from typing import Any
 
 from gaia.command.v1 import query_pb2
 from gaia.common.v1.common_pb2 import CONSISTENCY_LINEARIZABLE, CONSISTENCY_LOCAL
 
-from gaia_grpc.errors import DomainError, OverloadedError
+from gaia_grpc.errors import DomainError
 from gaia_grpc.services.answers.recent_work import RecentWork
 from gaia_grpc.services.ingress import Ingress
-from gaia_grpc.services.port.deadlines import Context, milliseconds, wait_timeout_s
-
-WAITING_SHARE: Final = 3
-"""At most one in so many of a peer's calls may wait."""
-RETRY_WAIT_MS: Final = 2_000
+from gaia_grpc.services.long_polls import WAITING_SHARE, LongPolls
+from gaia_grpc.services.port.deadlines import Context, milliseconds
 
 
-class WaitingReads:
+class WaitingReads(LongPolls):
     """The waiting reads of one peer."""
 
     def __init__(self, ingress: Ingress) -> None:
-        self._ingress = ingress
-        self._waits: set[asyncio.Timeout] = set()
-        self._stopped = False
+        super().__init__(ingress, "a mark")
         self._recent = RecentWork(ingress.log)
 
     async def read(
@@ -49,28 +44,15 @@ class WaitingReads:
         found: Any = self._recent.take(query, versions) if name == "get_work" else None
         if found is None:
             found = await self._read_first(context, query, name, waits=bool(wait_ms))
-        if not wait_ms or ends(found) or self._stopped:
+        if not wait_ms or ends(found) or self.is_stopped:
             return found
-        if len(self._waits) >= max(ingress.limits.max_concurrent_calls // share, 1):
-            # Students must not take the room of teachers and workers.
-            text = "too many calls wait for a mark at this peer"
-            raise OverloadedError(text, retry_after_ms=RETRY_WAIT_MS)
-        wait_s = min(wait_ms / 1000, wait_timeout_s(context, ingress.consensus, wait_ms))
-        timeout = asyncio.timeout(wait_s)
-        with suppress(TimeoutError):
-            async with timeout, ingress.quorum.required():
-                self._waits.add(timeout)
-                try:
-                    while not ends(found):
-                        await self._any_change(topics, versions, wait_s)
-                        versions = [ingress.log.topic_version(each) for each in topics]
-                        found = getattr(
-                            await ingress.query(context, query, CONSISTENCY_LOCAL), name
-                        )
-                    if name == "get_work":
-                        self._recent.keep(query, versions, found)
-                finally:
-                    self._waits.discard(timeout)
+        async with self.waiting(context, wait_ms, share) as wait_s:
+            while not ends(found):
+                await self._any_change(topics, versions, wait_s)
+                versions = [ingress.log.topic_version(each) for each in topics]
+                found = getattr(await ingress.query(context, query, CONSISTENCY_LOCAL), name)
+            if name == "get_work":
+                self._recent.keep(query, versions, found)
         return found
 
     async def _read_first(
@@ -101,10 +83,3 @@ class WaitingReads:
         finally:
             for each in waits:
                 each.cancel()
-
-    def end_waits(self) -> None:
-        """Answers the calls that wait, because the peer stops."""
-        self._stopped = True
-        for timeout in self._waits:
-            if not timeout.expired():
-                timeout.reschedule(0)
