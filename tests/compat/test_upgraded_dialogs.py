@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from gaia_grpc.client import Client
-from gaia_grpc.errors import FailedPreconditionError, TaskFailedError
+from gaia_grpc.errors import FailedPreconditionError, TaskFailedError, UnimplementedError
 from gaia_grpc.testing import Cluster
 from tests.compat.releases import PEERS, PROGRAM, released_program, wait_for_level_of_today
 from tests.compat.test_upgrade import SETTINGS, lead, upgrade
@@ -15,6 +15,8 @@ from tests.services.test_typed_tasks import Rig
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
+REFUSALS = UnimplementedError, FailedPreconditionError
+"""Those of an old peer, and of an upgraded one."""
 
 
 async def test_dialogs_are_refused_until_the_last_peer_of_0_12_0_is_upgraded(tmp_path):
@@ -33,7 +35,7 @@ async def test_dialogs_are_refused_until_the_last_peer_of_0_12_0_is_upgraded(tmp
             for node_id in PEERS:
                 early = await chats.chat.enqueue([], delay=3_600)
                 for call in (chats.chat.ensure("ana", []), chats.state(), early.ask(tutor, "ice")):
-                    with pytest.raises(FailedPreconditionError, match="every peer is upgraded"):
+                    with pytest.raises(REFUSALS, match="every peer is upgraded"):
                         await call
                 closing.append(await quiz.enqueue(None))
                 with pytest.raises(TaskFailedError, match="close works once every peer is upgr"):
