@@ -20,6 +20,10 @@ def _tell(name: str) -> None:
 OnlyOption = Annotated[
     list[str] | None, typer.Option("--only", help="Run only this case; repeatable.")
 ]
+FloodOption = Annotated[
+    int,
+    typer.Option("--flood-seconds", min=1, metavar="N", help="Length of each flood of `overload`."),
+]
 
 
 def bench(
@@ -34,12 +38,7 @@ def bench(
             "--quick", help="Run each case briefly as a test; the results are not meaningful."
         ),
     ] = False,
-    flood_s: Annotated[
-        int,
-        typer.Option(
-            "--flood-seconds", min=1, metavar="N", help="Length of each flood of `overload`."
-        ),
-    ] = 60,
+    flood_s: FloodOption = 60,
     json_output: JsonOption = False,
     transport: TransportOption = None,
 ) -> int:

@@ -20,6 +20,7 @@ SCHOOL: ContextVar[str | None] = ContextVar("school", default=None)
 """That of the running command."""
 SHARED_CHANGES = {
     "locks release": "locks",
+    "tasks ask": "the ids of tasks",
     "tasks policy delete": "task policies",
     "tasks policy put": "task policies",
     "tasks signal": "the ids of tasks",

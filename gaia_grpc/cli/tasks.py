@@ -279,8 +279,6 @@ def enqueue_task(
     json_output: JsonOption = False,
 ) -> None:
     """Add one task."""
-    if ensure and not key:
-        raise ConfigError("--ensure needs --key")
     request = task_pb2.EnqueueTaskRequest(
         task_type=task_type,
         payload=payload.encode(),
@@ -296,16 +294,23 @@ def enqueue_task(
         account=account,
         student_id=task_options.student_id_of(student),
     )
-    if ensure:  # a peer of 0.12.0 refuses this read, but would ignore the field
-        read = task_pb2.GetFlowStateRequest(
-            task_type=task_type, idempotency_key=key, without_payload=True
-        )
-        ask(cluster, lambda peer: peer.tasks.GetFlowState, read)
+    if ensure:
+        _check_ensure(cluster, task_type, key)
     answer = ask(cluster, lambda peer: peer.tasks.EnqueueTask, request)
     if json_output:
         print_json(answer)
     else:
         print(f"{answer.task.task_id} {'existed already' if answer.existing else 'enqueued'}")
+
+
+def _check_ensure(cluster: str, task_type: str, key: str) -> None:
+    """A peer of 0.12.0 refuses this read, but would ignore the field `ensure`."""
+    if not key:
+        raise ConfigError("--ensure needs --key")
+    read = task_pb2.GetFlowStateRequest(
+        task_type=task_type, idempotency_key=key, without_payload=True
+    )
+    ask(cluster, lambda peer: peer.tasks.GetFlowState, read)
 
 
 @app.command("cancel")

@@ -3,7 +3,7 @@
 `Server` and `Channel` are used like those of `grpc.aio`, with the same stubs and handlers, and the
 bytes on the wire are plain gRPC. Other folders import only choice.py, types.py, duplex.py and
 tls.py, which need no extra. Joining a cluster and calls between cells always use grpcio.
-tests/http2/test_same_outcomes.py lists the malformed calls to which the two give different codes.
+The test `test_same_outcomes` lists the malformed calls to which the two give different codes.
 
 choice.py             the names of the transports; makes their servers and channels
 types.py              options, trailers and the flat path, for either transport

@@ -72,7 +72,12 @@ SHARED_READS = {
     "tasks": "list watch explain get wait output stats check",
     "tasks policy": "list",
 }
-SHARED_CHANGES = {"": "worker", "locks": "release", "tasks": "signal", "tasks policy": "put delete"}
+SHARED_CHANGES = {
+    "": "worker",
+    "locks": "release",
+    "tasks": "signal ask",
+    "tasks policy": "put delete",
+}
 
 
 def listed(*tables):

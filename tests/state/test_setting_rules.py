@@ -163,9 +163,9 @@ def test_failed_sessions_are_kept_for_the_new_time_since_their_failure(retention
     assert [each.name for each in log.ask(list_sessions={}).list_sessions.sessions] == names
 
 
-def test_a_task_keeps_its_retries_and_its_wait_but_the_next_wait_is_new():
+def test_a_task_keeps_its_own_retries_and_its_wait_but_the_next_wait_is_new():
     log = Lesson(*PATIENT)
-    worker, task_id = log.register("w"), log.enqueue()
+    worker, task_id = log.register("w"), log.enqueue(max_retries=3)
     log.fail(*log.claim(worker))
     change_setting(log, "task.max_retries", "0")
     change_setting(log, "task.retry_base", "1m")

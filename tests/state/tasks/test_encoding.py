@@ -199,5 +199,6 @@ def test_a_snapshot_keeps_each_rare_field_of_a_task():
     log.enqueue()
     [task] = log.tasks()._store.after(0)
     examples = {bool: lambda _: True, int: int, str: str, bytes: bytes}
+    examples[tuple] = lambda at: ((at, at + 1),)
     task.rare = RareFields(*(examples[type(each)](at) for at, each in enumerate(RareFields(), 1)))
     assert decode_task(encode_task(task.number, task, None))[0].rare == task.rare
