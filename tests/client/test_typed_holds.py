@@ -137,6 +137,41 @@ async def test_a_branch_may_overtake_a_stored_call_that_the_function_can_still_r
     assert await attempt(body, store) == "done"
 
 
+async def wait_in_timeout(task):
+    async with asyncio.timeout(2):
+        await asyncio.wait([task])
+
+
+LIMITED_WAITS = {
+    "wait": lambda task: asyncio.wait([task], timeout=2),
+    "timeout": wait_in_timeout,
+    "wait_for": lambda task: asyncio.wait_for(asyncio.wait([task]), 2),
+    "shield": lambda task: asyncio.wait_for(asyncio.shield(task), 2),
+}
+
+
+@pytest.mark.parametrize("wait", LIMITED_WAITS)
+@in_virtual_time
+async def test_a_retry_repeats_a_step_that_has_outlasted_the_wait_for_it(wait):
+    async def ask() -> str:
+        await asyncio.sleep(5)
+        if outages:
+            raise outages.pop()
+        return "done"
+
+    async def body():
+        answer = asyncio.create_task(step("ask", ask))
+        with suppress(TimeoutError):
+            await LIMITED_WAITS[wait](answer)
+        await step("say-it-is-slow", flow.do, "slow")
+        return await answer
+
+    flow, outages = Flow(), [ConnectionError()]
+    with pytest.raises(ConnectionError):
+        await attempt(body, flow.store)
+    assert (await attempt(body, flow.store), flow.calls) == ("done", ["slow"])
+
+
 async def test_a_wait_that_a_branch_of_a_held_run_begins_does_not_end_the_hold():
     async def body():
         branches.append(asyncio.create_task(verdict.wait(timeout=DAY)))
