@@ -48,7 +48,7 @@ async def page() -> FileResponse:
 
 @api.get("/chat")
 async def history(student: Student) -> list[Exchange]:
-    return await chat.state(student) or []
+    return await chat.state(student, timeout=30) or []
 
 
 @api.post("/chat")
