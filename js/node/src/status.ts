@@ -29,6 +29,8 @@ export interface TaskStatus {
   unreadMessages: number;
   /** How often the flow has continued as new. `steps` and `waits` are those of this round. */
   round: number;
+  /** Why a typed task of Python is held, and the remedy. It is empty while a worker tries it. */
+  holdReason: string;
 }
 
 /** A wait's key is `NAME//KIND`. For a mailbox, `NAME` continues after a slash. */
@@ -84,5 +86,6 @@ export async function readStatus(
     steps: stepsOf(task.checkpoint),
     unreadMessages: task.unreadMessages,
     round: Number(task.round),
+    holdReason: task.holdReason,
   };
 }

@@ -229,7 +229,7 @@ describe("the package", { concurrency: true }, () => {
     await assert.rejects(gaia.find(type, ""), /needs a task type and a key/);
     await until(async () => (await task.status()).progress);
     const expected = { state: "CLAIMED", progress: 0.5, waits: [], steps: [], unreadMessages: 0 };
-    assert.deepEqual(await task.status(), { ...expected, round: 0 });
+    assert.deepEqual(await task.status(), { ...expected, round: 0, holdReason: "" });
     hasRead = true;
     await task.result();
     assert.equal((await task.status()).state, "COMPLETED");

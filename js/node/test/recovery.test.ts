@@ -139,6 +139,13 @@ describe("a caller", { concurrency: true }, () => {
     assert.equal((await flow.status()).unreadMessages, 1);
   });
 
+  it("reads why a flow is held", async () => {
+    const [type, holdReason] = [randomUUID(), "StepChanged: roll the code back"];
+    const flow = await gaia.enqueue(type);
+    await tasks.releaseTask({ ...(await claim(type)), holdReason });
+    assert.equal((await flow.status()).holdReason, holdReason);
+  });
+
   it("stores nothing for a signal that is aborted already", async () => {
     const [type, signal] = [randomUUID(), AbortSignal.abort(new Error("gone"))];
     const flow = await gaia.enqueue(randomUUID());
