@@ -83,6 +83,15 @@ async def test_the_export_of_a_student_has_the_messages_replies_and_state_of_eac
     assert b"wood" not in data.SerializeToString()
 
 
+@pytest.mark.parametrize(("student", "calls"), [("ana", 1), ("ben", 2)])
+async def test_the_next_flow_of_a_key_gets_no_reply_of_another_student(chats, student, calls):
+    async with chats.rig.worker():
+        await chats.say("bye", key="tablet", student_id="ana")
+        await (await chats.chat.find("tablet")).result(timeout=TIMEOUT_S)
+        await chats.say("bye", key="tablet", student_id=student)
+    assert chats.calls == {"bye": calls}
+
+
 async def test_the_deletion_of_a_student_ends_a_waiting_ask_and_the_state(chats):
     await chats.chat.ensure("ana", ["old"], student_id="ana")
     asking = await chats.start_asking("ice")
