@@ -20,6 +20,8 @@ METRIC_TYPES = ("keypress", "response_time", "accuracy", "attempts")
 METRICS_IN_BATCH = 100
 APPLY_S = 0.02
 """Within this time, the followers learn of the last commit and apply it."""
+ROUND_S = 0.2
+"""Within this time, a chat that has replied waits for its next message."""
 
 Sample = Callable[[], Awaitable[None]]
 
@@ -123,6 +125,36 @@ async def _typed_tasks(
 
 
 @asynccontextmanager
+async def _turns(client: Client, count: int) -> AsyncIterator[Sample]:
+    from gaia_grpc.app import Dialog  # 0.12.0 lacks it
+
+    app, tutor = App(), Dialog("tutor", str, reply=str)
+
+    @app.task("answer")
+    async def answer(history: list[str]) -> str:
+        return history[-1] * 10
+
+    @app.flow("chat")
+    async def chat(history: list[str]) -> list[str]:
+        turn = await tutor.next(timeout=3_600)
+        text = await turn.reply(answer, [*history, turn.message])
+        return chat.continue_as_new([*history[2:], turn.message, str(text)])
+
+    async def take_turn(handle: Any) -> None:
+        assert await (await handle.ask(tutor, "?" * 100)).result() == "?" * 1_000
+
+    async def sample() -> None:
+        await _together(map(take_turn, handles))
+        await asyncio.sleep(ROUND_S)
+
+    await app.register(worker := Worker(client, name="chats", concurrency=2 * count))
+    async with worker:
+        history = ["?" * 100, "?" * 1_000] * 8
+        handles = await _together(chat.ensure(f"c{number}", history) for number in range(count))
+        yield sample
+
+
+@asynccontextmanager
 async def _metrics(client: Client, count: int) -> AsyncIterator[Sample]:
     buffers = [
         client.metrics.buffer(student_id=f"s{number}", app_name="math", classroom_id="7a")
@@ -158,6 +190,7 @@ LOADS = {
     "history": Load(
         partial(_typed_tasks, arguments=[HISTORY]), 32, "such a task whose steps get a chat"
     ),
+    "turn": Load(_turns, 32, "a turn of a chat that keeps 9 kB; since 0.13.0"),
     "metrics": Load(_metrics, 16, f"a batch of {METRICS_IN_BATCH} metrics"),
     "full": Load(_evicting_cycles, 64, "a cycle that evicts a finished task"),
     "waiting": Load(_waiting_claims, 64, "a cycle whose claim waits for the task"),
