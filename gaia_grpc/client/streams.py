@@ -123,7 +123,7 @@ class ResumableStream(Generic[Request, Response]):
     async def close(self) -> None:
         """Ends the stream and a pending `next`; idempotent."""
         self._closed = True
-        self._reader.drop()
+        self._reader.close()
         if self._read is not None:
             self._read.cancel()
             with shielded():
