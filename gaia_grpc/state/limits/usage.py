@@ -21,6 +21,8 @@ class Amount(NamedTuple):
     cost_micros: int = 0
 
     def plus(self, other: Amount) -> Amount:
+        if other is NOTHING:
+            return self
         return Amount(*[min(a + b, MOST_IN_A_SUM) for a, b in zip(self, other, strict=True)])
 
     def at_least(self, other: Amount) -> Amount:

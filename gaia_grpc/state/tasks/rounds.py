@@ -19,7 +19,7 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.limits.usage import checked
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import RELEASED, TaskEndings
-from gaia_grpc.state.tasks.record import Task
+from gaia_grpc.state.tasks.record import CLAIMED, Task
 from gaia_grpc.state.tasks.store import TaskStore
 
 
@@ -100,5 +100,7 @@ def _has_continued(task: Task, body: task_pb2.ContinueAsNewRequest) -> bool:
 
     A claim that was only released is stale: its caller must not believe in a new round.
     """
+    if task.state == CLAIMED and task.claim_token == body.claim_token:
+        return False  # that claim has not ended
     wanted = (RELEASED, body.session_id, body.claim_token, CONTINUED_TEXT)
     return any((each[0], *each[2:5]) == wanted for each in task.history or ())
