@@ -1,11 +1,15 @@
 """What a turn of a chat adds to the log, and what its caller and worker read."""
 
 import asyncio
+import gc
 
 import pytest
 
 from gaia_grpc.app import Dialog, step
+from gaia_grpc.client._typed.replay._run import Run
 from gaia_grpc.client._worker import _claim_loop
+from gaia_grpc.client.attempts import Attempt
+from gaia_grpc.client.watches import StateWatch
 from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import blocked
 from tests.support.served_peer import TIMEOUT_S, eventually
@@ -75,6 +79,22 @@ async def test_a_turn_needs_at_most_10_entries_and_a_late_one_costs_no_more(take
         for entries, read_bytes in (turns[9], turns[-1])
     )
     assert late == pytest.approx(early, rel=0.1)
+
+
+async def test_a_turn_leaves_no_attempt_or_run_to_the_garbage_collector(take_turn):
+    def count():
+        return sum(type(each) in (Attempt, Run, StateWatch) for each in gc.get_objects())
+
+    await take_turn()
+    gc.collect()
+    gc.disable()
+    try:
+        before = count()
+        for _ in range(5):
+            await take_turn()
+        assert count() < before + 5
+    finally:
+        gc.enable()
 
 
 async def test_a_long_step_of_a_flow_keeps_no_other_task_from_a_free_slot(rig):
