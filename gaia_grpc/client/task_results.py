@@ -35,7 +35,8 @@ Watch = Callable[[], TaskWatch]
 async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) -> task_pb2.Task:
     """Waits until a task is COMPLETED, FAILED or CANCELLED; returns it with its result.
 
-    Only a linearizable read counts. The watch, whose peer may be behind, says when to read again.
+    The watch, whose peer may be behind, says when to read again. A task that it shows with a result
+    needs no read, since COMPLETED is final.
 
     Raises:
         TaskNotDoneError: the task is still open after `timeout` seconds.
@@ -80,6 +81,8 @@ async def _finished(get: Get, watch: Watch, last: list[task_pb2.Task]) -> task_p
                 seen = change.tasks[:]
                 if change.HasField("task"):
                     seen.append(change.task)
+                if seen and seen[-1].result:
+                    return seen[-1]
                 # A peer that is behind reports old states. It may not even know the task yet.
                 if any(one.state in FINISHED or one.state == GONE for one in seen):
                     break

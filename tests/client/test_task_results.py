@@ -105,6 +105,24 @@ async def test_a_result_is_waited_for_and_decoded(peers: Peers, connect: Connect
     assert await waiting == {"grade": "A"}
 
 
+async def test_a_result_that_comes_with_the_watch_needs_no_second_read(
+    peers: Peers, connect: Connect
+) -> None:
+    async def watch(request: task_pb2.WatchTasksRequest, _: Context) -> AsyncIterator[Message]:
+        one.set(state=COMPLETED, result=b"A")
+        shown = one.task if request.with_result else task_pb2.Task(state=COMPLETED)
+        yield Message(kind=EXISTING, tasks=[shown])
+
+    one = OneTask(peers[0])
+    peers[0].streams["WatchTasks"] = watch
+    client = await connect(peers[0])
+    assert await client.tasks.result("t1", timeout=PATIENCE_S) == b"A"
+    assert len(peers[0].of("GetTask")) == 1
+    one.set(state=PENDING)
+    await client.tasks.wait("t1", timeout=PATIENCE_S)  # only a read has the history
+    assert len(peers[0].of("GetTask")) == 3
+
+
 async def test_run_enqueues_and_waits(peers: Peers, connect: Connect) -> None:
     one = OneTask(peers[0])
     client = await connect(peers[0])

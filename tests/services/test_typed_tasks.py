@@ -10,7 +10,17 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import App, Mailbox, Signal, retrying, step
-from gaia_grpc.client import JSON, Client, Fail, Usage, Worker, current_job, held_claim, new_task
+from gaia_grpc.client import (
+    JSON,
+    Client,
+    Fail,
+    Usage,
+    Worker,
+    current_job,
+    held_claim,
+    new_task,
+    watches,
+)
 from gaia_grpc.errors import (
     ConfigError,
     FailedPreconditionError,
@@ -89,12 +99,16 @@ async def test_only_the_result_of_a_new_task_begins_with_a_watch(rig, monkeypatc
         seen.append(type(request).__name__)
         return real(method, request, **options)
 
-    seen, watch = [], rig.tasks.watch
+    def watch_tasks(*arguments, **options):
+        seen.append("watch")
+        return watches.watch_tasks(*arguments, **options)
+
+    seen = []
     async with rig.worker():
         await rig.wait((handle := await double.enqueue(2)).task_id)
     monkeypatch.setattr("gaia_grpc.client._typed.api._task.JUST_ENQUEUED_S", fresh_s)
     monkeypatch.setattr(rig.client.connection, "call", call)
-    monkeypatch.setattr(rig.tasks, "watch", lambda **only: seen.append("watch") or watch(**only))
+    monkeypatch.setattr("gaia_grpc.client.tasks.watch_tasks", watch_tasks)
     assert await handle.result(timeout=TIMEOUT_S) == 4
     assert next(each for each in seen if each != "ClaimTasksRequest") == first
 

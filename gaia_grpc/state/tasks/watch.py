@@ -10,10 +10,12 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.watching import Event, Kind, Selection, next_step
-from gaia_grpc.state.tasks.record import State, Task, task_id_of, task_number_of
+from gaia_grpc.state.tasks.record import COMPLETED, State, Task, task_id_of, task_number_of
 from gaia_grpc.state.tasks.store import TaskStore
 
 MOST_PER_STEP = 1_000
+MAX_RESULT_BYTES = 16 << 10
+"""The messages of a watch are not sent in chunks, so a large one would delay other responses."""
 _KINDS = {kind: task_pb2.WatchKind.Value(f"WATCH_KIND_{kind.name}") for kind in Kind}
 _number_of = attrgetter("number")
 
@@ -39,8 +41,9 @@ class TaskWatch:
         page = result.watch_tasks
         page.place.CopyFrom(step.place)
         page.more = step.more
+        with_result = bool(body.filter.with_result and body.filter.task_id)
         for event in step.events:
-            self._fill(page.messages.add(), event)
+            self._fill(page.messages.add(), event, with_result=with_result)
         return result
 
     def _selection(self, select: task_pb2.WatchTasksRequest) -> Selection[Task, State]:
@@ -80,21 +83,27 @@ class TaskWatch:
 
         return records_after
 
-    def _fill(self, message: task_pb2.WatchTasksResponse, event: Event) -> None:
+    def _fill(
+        self, message: task_pb2.WatchTasksResponse, event: Event, *, with_result: bool
+    ) -> None:
         message.kind, message.resync = _KINDS[event.kind], event.kind is Kind.RESYNC
         message.applied_index, message.through_index = event.index, event.through_index
         if event.kind is Kind.COMPLETE:
             message.cluster_id = self._context.cluster_id
         for number in event.numbers:
-            task = self._shown(number)
+            task = self._shown(number, with_result=with_result)
             if event.kind is Kind.EXISTING:
                 message.tasks.append(task)
             else:
                 message.task.CopyFrom(task)
 
-    def _shown(self, number: int) -> task_pb2.Task:
+    def _shown(self, number: int, *, with_result: bool) -> task_pb2.Task:
         task = self._store.numbered(number)
         if task is not None:
-            return self._store.message(task)
+            message = self._store.message(task)
+            may_show = with_result and task.state == COMPLETED and not self._context.slim
+            if may_show and len(task.result) <= MAX_RESULT_BYTES:
+                message.result = task.result
+            return message
         task_type, affinity = self._store.changes.stub_of(number) or ("", "")
         return task_pb2.Task(task_id=task_id_of(number), task_type=task_type, affinity=affinity)

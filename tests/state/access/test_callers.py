@@ -1,7 +1,7 @@
 """The role `caller` among tasks of every origin, and after its rights have changed."""
 
 import pytest
-from gaia.access.v1.access_pb2 import ROLE_CALLER
+from gaia.access.v1.access_pb2 import ROLE_CALLER, ROLE_READER
 from gaia.command.v1.command_pb2 import CommandResult
 
 from gaia_grpc.state.base.commands import CALLER_LEVEL
@@ -254,6 +254,29 @@ def test_no_filter_widens_a_list_or_a_watch(shop):
         ]
     assert {(each.kind, each.reason) for each in refusals} == {(PERMISSION_DENIED, "NOT_YOURS")}
     assert [each.field for each in refusals] == ["parent_task_id", "parent_task_id", "task_id"]
+
+
+@pytest.mark.parametrize(
+    ("token", "changes", "size_bytes", "is_shown"),
+    [
+        ("shop", {}, 16 << 10, True),
+        ("shop", {}, (16 << 10) + 1, False),
+        ("shop", {"with_result": False}, 1, False),
+        ("w1", {"task_id": ""}, 1, False),
+        ("audit", {}, 1, False),
+    ],
+)
+def test_a_watch_of_one_task_has_a_small_result_for_those_who_may_read_it(
+    shop, token, changes, size_bytes, is_shown
+):
+    shop.add("audit", ROLE_READER)
+    wanted = {"task_id": shop.task_of("shop"), "task_type": "essay", "with_result": True}
+    task, result = shop.take("essay"), b"x" * size_bytes
+    with shop.caller("w1"):
+        shop.complete(task, result=result)
+    with shop.caller(token):
+        found = shop.ask(watch_tasks={"filter": wanted | changes, "limit": 9}).watch_tasks
+    assert [each.result for each in found.messages[0].tasks] == [result if is_shown else b""]
 
 
 def test_a_watch_of_its_task_shows_no_other_of_that_type(shop):
