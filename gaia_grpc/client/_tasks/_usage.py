@@ -32,7 +32,7 @@ class Usage:
     def __post_init__(self) -> None:
         for name in ("input_tokens", "output_tokens"):
             count = getattr(self, name)
-            if not isinstance(count, Integral) or not 0 <= int(count) <= MOST_TOKENS:
+            if not isinstance(count, (int, Integral)) or not 0 <= int(count) <= MOST_TOKENS:
                 raise _invalid(name, f"must be an integer from 0 to {MOST_TOKENS}, not {count!r}")
         micros_of("cost", self.cost, MOST_COST_MICROS)
 
@@ -63,6 +63,8 @@ def optional_usage(name: str, usage: Usage | None) -> common_pb2.Usage | None:
 
 def micros_of(name: str, money: object, most_micros: int) -> int:
     """Returns money in millionths, rounded up. Raises `InvalidArgumentError` with the name."""
+    if type(money) is float and money == 0:  # the usage of each run of a flow
+        return 0
     if isinstance(money, Real | Decimal):
         exact = money if isinstance(money, Decimal) else Decimal(float(money))
         if exact.is_finite() and 0 <= exact <= most_micros // MICROS:

@@ -44,7 +44,8 @@ def amount_of(usage: common_pb2.Usage) -> Amount:
 
 def checked(usage: common_pb2.Usage, field: str = "usage") -> Amount:
     """Returns the amount of a report or estimate. Raises `Refused` if it is negative or absurd."""
-    amount = amount_of(usage)
+    if (amount := amount_of(usage)) is NOTHING:
+        return amount
     for name, value, most in zip(Amount._fields, amount, _MOST, strict=True):
         check_range(f"{field}.{name}", value, most)
     return amount
