@@ -54,6 +54,8 @@ def require_loop(home: Loop | None) -> Loop | None:
         running = asyncio.get_running_loop()
     except RuntimeError:
         running = None
+    if running is home is not None and _process == os.getpid():
+        return home  # each call asks, so this must be fast
     if home is None:
         require_process()
         return running
