@@ -145,8 +145,81 @@ async def test_new_work_with_less_time_than_commands_take_is_refused_at_once(por
 async def test_calls_that_have_spent_their_time_in_the_transport_do_not_begin(port):
     for _ in range(arrivals.MAX_STARTING):
         port.call(READ)
+    for _ in range(3):  # the crowd in which they have spent it
+        for _ in range(arrivals.CROWD):
+            port.call(READ)
+        await port.work(arrivals.CROWD, 0.1)
     port.call(READ, timeout_s=0)
     stale = [port.call(READ, timeout_s=0.2) for _ in range(arrivals.CROWD)]
     fresh = port.call(READ, timeout_s=5)
     await port.work(arrivals.MAX_STARTING)
     assert (port.refused[1:], port.started[-1]) == (stale, fresh)
+
+
+async def test_a_caller_with_a_short_deadline_fails_no_burst_that_fits_a_long_one(port):
+    burst = [port.call(timeout_s=5) for _ in range(2_000)]
+    for _ in range(45):
+        await port.work(50, 0.1)
+        port.call(connection="hasty", timeout_s=0.02)
+    assert port.refused
+    assert [each for each in port.started if each.connection == "flood"] == burst
+
+
+async def test_a_caller_with_a_short_deadline_does_not_prolong_the_refusals_of_a_flood(port):
+    for _ in range(1_000):
+        port.call(timeout_s=5)
+    port.now_s += 5
+    for _ in range(60):
+        await port.work(100, 0.1)
+        port.call(connection="hasty", timeout_s=0.02)
+    burst = [port.call(timeout_s=5) for _ in range(2_000)]
+    while await port.work(50, 0.1):
+        pass
+    assert set(burst) <= set(port.started)
+
+
+async def stall(port, timeout_s, method=ENQUEUE_TASK):
+    """Lets some calls expire."""
+    for _ in range(2 * arrivals.MAX_STARTING):
+        port.call(method, timeout_s=timeout_s)
+    port.now_s += timeout_s
+    while await port.work(50):
+        pass
+    assert port.refused
+    port.refused.clear()
+
+
+async def test_bursts_with_a_short_deadline_begin_again_after_a_stall(port):
+    await stall(port, 1)
+    for _ in range(10):
+        port.now_s += 1
+        for _ in range(200):
+            port.call(timeout_s=1)
+        while await port.work(50, 0.02):
+            pass
+    assert not port.refused
+
+
+async def test_callers_that_repeat_at_once_do_not_keep_an_idle_peer_refusing(port):
+    await stall(port, 1)
+    for _ in range(round(10 * arrivals.BEHIND_S) + 10):
+        port.refused.clear()
+        for _ in range(200):
+            port.call(timeout_s=1)
+        while await port.work(200):
+            pass
+        port.now_s += 0.1
+    assert not port.refused
+
+
+async def test_a_lone_read_is_not_refused_with_the_flood_behind_which_it_came(port):
+    await stall(port, 3, READ)
+    for _ in range(12):
+        for _ in range(arrivals.MAX_REFUSALS):
+            port.call(READ, timeout_s=0.9)
+        lone = port.call(READ, "other", timeout_s=0.9)
+        while await port.work(arrivals.MAX_STARTING):
+            pass
+        port.now_s += 0.1
+        assert lone in port.started
+    assert port.refused

@@ -158,6 +158,32 @@ async def test_only_the_new_work_of_a_batch_waits_or_is_refused(peer, state, is_
     assert peer.port.calls.arrivals.refused == (2 if is_late else 0)
 
 
+@pytest.mark.parametrize("way", ["stream", "RunBatch"])
+async def test_a_claim_finds_the_task_that_was_enqueued_before_it_in_one_message(peer, state, way):
+    own = {"session_id": (await peer.register()).session_id}
+    first, last = [task_pb2.ClaimTasksRequest(request_id=each, **own) for each in ("b", "c")]
+    requests = first, enqueue("a"), session_pb2.HeartbeatRequest(**own), last
+    before = len(peer.node.commands)
+    if way == "stream":
+        call = asyncio.create_task(exchange(await raw_stream(peer), *requests))
+    else:
+        call = run_batch(peer, *requests)
+    await eventually(lambda: waiting(peer) and len(peer.node.commands) > before)
+    state.is_full = False
+    results = await call if way == "stream" else (await call).results
+    claims = [task_pb2.ClaimTasksResponse.FromString(results[each].response) for each in (0, 3)]
+    assert [len(each.tasks) for each in claims] == [0, 1]
+
+
+async def test_the_claims_of_a_stream_whose_work_piles_up_pass_it(peer, state):
+    claim = task_pb2.ClaimTasksRequest(session_id=(await peer.register()).session_id)
+    stream = await raw_stream(peer)
+    await stream.write(message_of(enqueue("a")))
+    await stream.write(message_of(enqueue("b"), claim, call_ids=[1, 2]))
+    assert (await stream.read()).call_ids == [2]
+    stream.cancel()
+
+
 async def test_slow_calls_of_streams_hold_back_further_ones_and_a_late_one_is_refused(peer, disk):
     first, second, third = [await raw_stream(peer) for _ in range(3)]
     slow = [task_pb2.CancelTaskRequest(task_id="t-1")] * backlog.MIN_ITEMS

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing
 from contextvars import copy_context
 
@@ -25,6 +25,7 @@ BATCH_WEIGHT = 10
 REFUSING_S = 1.0
 """The retry time of a refusal. So long new work is refused that the client sent before it knew,
 and that would overtake the retries. A busy peer may take most of that time to read it."""
+CLAIM_TASKS = "/gaia.task.v1.TaskService/ClaimTasks"
 
 Start = Callable[[list[SmallCall]], object]
 
@@ -39,6 +40,14 @@ def is_new_work(call: SmallCall | batch_pb2.BatchedCall) -> bool:
         return False  # its handler reports that
 
 
+def must_wait(calls: Iterable[SmallCall | batch_pb2.BatchedCall], claims: bool) -> Iterator[bool]:
+    """Says it of each call of a message. With `claims`, no claim passes a task that it may want."""
+    has_enqueued = False
+    for call in calls:
+        has_enqueued |= claims and call.method == ENQUEUE_TASK
+        yield is_new_work(call) or (has_enqueued and call.method == CLAIM_TASKS)
+
+
 class HeldWork:
     """Refuses all its calls if one is late, so that their retries can keep their order."""
 
@@ -50,6 +59,10 @@ class HeldWork:
     @property
     def is_needed(self) -> bool:
         return self.arrivals.holds(self._lane) or time.monotonic() < self._refuses_until_s
+
+    @property
+    def is_idle(self) -> bool:
+        return not self.runs and time.monotonic() >= self._refuses_until_s
 
     def add(self, calls: list[SmallCall], start: Start, refuse: Start, weight: int = 0) -> None:
         """Takes calls with one timeout. `start` gets them with the time that they have left.

@@ -8,7 +8,7 @@ for callers that have left. So:
 * new work also waits while its backlog is full, which keeps the log quick for other writes;
 * so do the other calls of streams that need a task each, which leaves time to read the streams: a
   call's timeout begins only when it is read;
-* once calls expire in a lane, it refuses those that have little time left.
+* once calls expire in a lane, it refuses those with a similar deadline that have little time left.
 
 So a burst or a stall refuses nothing, as long as all calls can begin in time.
 """
@@ -53,12 +53,17 @@ SWEEP_S = 0.1
 EXPIRING_S = 0.05
 BEHIND_S = 5.0
 """A lane is behind for so long after a call has expired in it, or was late."""
+SIMILAR = 3.0
+"""An expired call says nothing about those that came with over so many times its time."""
 MARGIN_SHARE, MAX_MARGIN_S = 0.7, 3.5
 """A call is then late with less than this left of its time. Fresher calls are waiting, and one that
 begins at the last moment often ends too late."""
 CROWD, CROWDED_S, CROWDED_MARGIN_S = 64, 0.25, 1.0
 """So many calls in one iteration may have spent most of their time unseen, in the transport. For so
-long the margin is at least this, until the peer has caught up with those."""
+long the margin is at least this, until the peer has caught up with those. But no call has been
+unseen for longer than the crowd has lasted."""
+LONG_QUEUE = 32
+"""While a connection has so many calls in a lane, the only call of another needs no margin."""
 LOG_INTERVAL_S = 10.0
 
 _REFUSAL = to_wire(
@@ -75,7 +80,9 @@ class _Waiting(NamedTuple):
     call: Arrival
     weight: int
     ends_s: float
-    margin_s: float
+    given_s: float
+    """The time that it had left when it came."""
+    is_spared: bool
 
 
 class _Queue(deque[_Waiting]):
@@ -91,11 +98,19 @@ class _Lane:
         self.backlog = backlog
         self.queues: OrderedDict[str, _Queue] = OrderedDict()
         """By connection; the first has its turn."""
-        self.behind_until_s = self.swept_s = -math.inf
+        self.behind_until_s = self.swept_s = self.long_until_s = -math.inf
+        self.missed_s = 0.0
+        """The most time that was given to a call that has expired since the lane fell behind."""
 
     @property
     def is_stopped(self) -> bool:
         return self.backlog is not None and self.backlog.is_full
+
+    def fall_behind(self, given_s: float, now_s: float) -> None:
+        if now_s >= self.behind_until_s:
+            self.missed_s = 0.0
+        if SIMILAR * given_s >= self.missed_s:
+            self.behind_until_s = now_s + BEHIND_S
 
     def count_start(self, connection: str, weight: int) -> None:
         if (queue := self.queues.get(connection)) is not None:
@@ -116,7 +131,7 @@ class Arrivals:
         self._lanes[STREAMED] = _Lane(self.streamed_backlog)
         self._all_lanes = (*dict.fromkeys(self._lanes.values()), self._others)
         self._weight = self._starting = self._arrived = 0
-        self._crowded_until_s = -math.inf
+        self._crowded_since_s = self._crowded_until_s = -math.inf
         self._is_due = False
         self._look: asyncio.TimerHandle | None = None
         self._logged_s = -math.inf
@@ -144,12 +159,15 @@ class Arrivals:
 
     def hold(self, method: str, call: Arrival, weight: int = 1) -> None:
         """See `Intake`. A `weight` makes it count as so many calls."""
-        queues, left_s = self._lanes.get(method, self._others).queues, call.time_remaining()
-        if (queue := queues.get(connection := call.peer())) is None:
-            queue = queues[connection] = _Queue()
+        lane, now_s = self._lanes.get(method, self._others), time.monotonic()
+        left_s = call.time_remaining()
+        if (queue := lane.queues.get(connection := call.peer())) is None:
+            queue = lane.queues[connection] = _Queue()
+        elif queue.weight >= LONG_QUEUE:
+            lane.long_until_s = now_s + CROWDED_S
+        is_spared = not queue and now_s < lane.long_until_s
         left_s = math.inf if left_s is None else left_s
-        margin_s = min(MARGIN_SHARE * left_s, MAX_MARGIN_S)
-        queue.append(_Waiting(call, weight, time.monotonic() + left_s, margin_s))
+        queue.append(_Waiting(call, weight, now_s + left_s, left_s, is_spared))
         queue.weight += weight
         self._weight += weight
         self._arrived += 1
@@ -188,6 +206,8 @@ class Arrivals:
         self._is_due = False
         now_s, started, refused = time.monotonic(), 0, 0
         if self._arrived >= CROWD:
+            if now_s >= self._crowded_until_s:
+                self._crowded_since_s = now_s
             self._crowded_until_s = now_s + CROWDED_S
         self._arrived = 0
         lanes = deque(lane for lane in self._all_lanes if lane.queues)
@@ -230,16 +250,19 @@ class Arrivals:
         lane.swept_s = now_s
 
     def _is_late(self, lane: _Lane, waiting: _Waiting, now_s: float) -> bool:
-        left_s, margin_s = waiting.ends_s - now_s, 0.0
-        if now_s < lane.behind_until_s:
-            is_crowded = now_s < self._crowded_until_s
-            margin_s = max(waiting.margin_s, CROWDED_MARGIN_S if is_crowded else 0.0)
-        if lane is self._new_work:
-            margin_s = max(margin_s, self.backlog.needed_s)
-        is_late = left_s <= margin_s
-        if is_late or left_s <= EXPIRING_S:
-            lane.behind_until_s = now_s + BEHIND_S
-        return is_late
+        left_s, given_s = waiting.ends_s - now_s, waiting.given_s
+        is_behind = now_s < lane.behind_until_s and not waiting.is_spared
+        margin_s = needed_s = self.backlog.needed_s if lane is self._new_work else 0.0
+        if is_behind and given_s <= SIMILAR * lane.missed_s:
+            margin_s = max(margin_s, min(MARGIN_SHARE * given_s, MAX_MARGIN_S))
+        if left_s <= max(margin_s, EXPIRING_S):
+            lane.fall_behind(given_s, now_s)
+        if left_s <= max(needed_s, EXPIRING_S):
+            lane.missed_s = max(lane.missed_s, given_s)
+        if is_behind and now_s < self._crowded_until_s:
+            # This keeps no lane behind, or callers that repeat at once would be refused for ever.
+            margin_s = max(margin_s, min(CROWDED_MARGIN_S, now_s - self._crowded_since_s))
+        return left_s <= margin_s
 
     def _take(self, lane: _Lane, connection: str, *, newest: bool = False) -> _Waiting:
         queue = lane.queues[connection]
