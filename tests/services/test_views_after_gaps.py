@@ -8,6 +8,7 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client
+from gaia_grpc.client.watches import watch_tasks
 from gaia_grpc.errors import NotFoundError, TaskCancelledError
 from gaia_grpc.testing.process import free_ports
 from gaia_grpc.testing.proxy import Proxy
@@ -115,11 +116,11 @@ async def test_an_output_that_ends_in_half_a_character_is_whole_after_a_gap(line
 async def test_each_wait_for_a_result_learns_its_own_end_in_a_gap(line, monkeypatch):
     tasks, session, watches = line.near.tasks, await line.peer.register(), []
 
-    def watch(real=line.far.tasks.watch, **only):
-        watches.append(real(**only))
+    def watch(*arguments, **options):
+        watches.append(watch_tasks(*arguments, **options))
         return watches[-1]
 
-    monkeypatch.setattr(line.far.tasks, "watch", watch)
+    monkeypatch.setattr("gaia_grpc.client.tasks.watch_tasks", watch)
     completed, cancelled, deleted = [await tasks.enqueue(at) for at in ("grade", "grade", "old")]
     waits = [line.far.tasks.result(each) for each in (completed, cancelled, deleted)]
     outcomes = asyncio.gather(*waits, return_exceptions=True)
