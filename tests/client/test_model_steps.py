@@ -6,8 +6,11 @@ import subprocess
 import sys
 from dataclasses import dataclass
 from datetime import date
+from http.client import parse_headers
 from importlib import import_module
+from io import BytesIO
 from typing import TypeVar
+from urllib.error import HTTPError
 
 import httpx2
 import openai
@@ -15,7 +18,7 @@ import pytest
 from openai.types.chat import ChatCompletion, ParsedChatCompletion
 from pydantic import BaseModel
 
-from gaia_grpc.app import App, step
+from gaia_grpc.app import App, retrying, step
 from gaia_grpc.client._typed.values._step_errors import load_error, store_error
 from gaia_grpc.client._typed.values._step_values import StepCodec
 
@@ -169,6 +172,32 @@ async def test_a_flow_catches_the_same_error_after_a_wait(name, sdk):
     await flow.local(None, store)
     assert (seen[1], seen[1][:3], provider.calls) == (seen[0], (429, "7", "r"), 1)
     assert b"dummy" not in store["checkpoint"]
+
+
+async def with_httpx(provider):
+    client = httpx2.Client(transport=httpx2.MockTransport(provider.respond))
+    client.get("http://127.0.0.1:9/messages").raise_for_status()
+
+
+async def with_urllib(provider):
+    headers = parse_headers(BytesIO(b"Retry-After: 7\r\n\r\n"))
+    raise HTTPError("http://127.0.0.1:9", provider.status, "busy", headers, BytesIO())
+
+
+async def with_an_agent(provider):
+    client = import_module("pydantic_ai.providers.openai").OpenAIProvider
+    model = import_module("pydantic_ai.models.openai").OpenAIChatModel
+    agent = import_module("pydantic_ai").Agent
+    await agent(model("m", provider=client(openai_client=provider.openai))).run("Mark this")
+
+
+@pytest.mark.parametrize(
+    "call", [STEPS["create"], STEPS["messages"], with_httpx, with_urllib, with_an_agent]
+)
+async def test_retrying_finds_the_delay_in_the_error_of_each_library(call):
+    with pytest.raises(Exception, match="429") as raised:
+        await call(Provider({"error": {"code": "quota"}}, 429))
+    assert retrying(call).delay_s(raised.value, tries=1) == 7
 
 
 async def test_the_error_for_a_truncated_response_keeps_its_completion():
