@@ -124,7 +124,7 @@ def to_gaia_error(error: grpc.aio.AioRpcError) -> GaiaError:
         if any(known in text for known in _NOT_CONNECTED):
             return UnavailableError(_unreachable_text(text), reason=UNREACHABLE)
         return OutcomeUnknownError(f"the connection was lost: {text}")
-    if code is grpc.StatusCode.UNIMPLEMENTED:
+    if code is grpc.StatusCode.UNIMPLEMENTED and not reason:  # with one, the peer says why
         text += "; a new call works once every peer is upgraded"
     known = _BY_REASON.get(reason) or _BY_CODE.get(code) or OutcomeUnknownError
     return known(
