@@ -97,6 +97,7 @@ class PlainTask:
     over_budget: bool = False
     freed: str = ""
     """The holder of its last claim that ended; by then it may have another."""
+    follows_policy: bool = False
 
 
 @dataclass
@@ -159,6 +160,11 @@ class PlainQueue:
         """Task number -> the turn at which it was added."""
 
     # --- questions
+
+    def max_retries(self, task: PlainTask) -> int:
+        """A finished task keeps the value that its last attempt had."""
+        is_following = task.follows_policy and task.state in OPEN
+        return self.policy(task).max_retries if is_following else task.max_retries
 
     def held(self, session: PlainSession) -> list[PlainTask]:
         return [
@@ -329,7 +335,7 @@ class PlainQueue:
             )
             self.last_token += 1
             self.charge(best, session)
-            best.head_turn = 0
+            best.head_turn, best.max_retries = 0, self.max_retries(best)
             best.state, best.holder, best.token = "CLAIMED", session.session_id, self.last_token
             best.due_ms = self.now_ms + self.policy(best).claim_ms
             taken.append((best.number, best.token))
@@ -413,6 +419,7 @@ class PlainQueue:
         error_type: str = "",
         used: Used | None = None,
     ) -> None:
+        task.max_retries = self.max_retries(task)
         self.settle(task, used)
         task.retries += 1
         task.error_type = error_type
