@@ -126,6 +126,8 @@ class Requests:
             message.message_id = draw.choice("ab") if message.mailbox else ""
         if message.DESCRIPTOR.name in ("SendSignalRequest", "AddWaitRequest") and message.mailbox:
             message.ClearField("signal")
+        if message.DESCRIPTOR.name == "AddWaitRequest":
+            message.ClearField("sleep" if message.mailbox else "close")
         if message.DESCRIPTOR.name == "CancelChildTasksRequest":
             message.idempotency_keys[:] = [draw.choice("ab")]
         if message.DESCRIPTOR.name == "Schedule":
