@@ -261,27 +261,27 @@ async def test_the_options_of_a_worker_and_a_task_decide_what_its_handler_gets(l
     assert seen == [(each, "ana", {"a": "b"}, 2, "north") for each in payloads]
 
 
-async def leave_by_timeout(waiting, has_begun):
+async def leave_by_timeout(run, has_begun):
     with pytest.raises(TimeoutError):  # noqa: PT012 - the block is the idiom
         async with asyncio.timeout(None) as limit:
             has_begun.add_done_callback(lambda _: limit.reschedule(0))
-            await waiting
+            await run()
 
 
-async def leave_by_task_group(waiting, has_begun):
+async def leave_by_task_group(run, has_begun):
     with pytest.raises(ExceptionGroup):  # noqa: PT012 - the block is the idiom
         async with asyncio.TaskGroup() as group:
-            group.create_task(waiting)
+            group.create_task(run())
             await has_begun
             raise KeyError("a sibling has failed")
 
 
-async def leave_by_cancel_scope(waiting, has_begun):
+async def leave_by_cancel_scope(run, has_begun):
     """Such a scope cancels each later `await` too."""
     anyio = pytest.importorskip("anyio")
     with anyio.CancelScope() as scope:
         has_begun.add_done_callback(lambda _: scope.cancel())
-        await waiting
+        await run()
 
 
 @pytest.mark.parametrize("leave", [leave_by_timeout, leave_by_task_group, leave_by_cancel_scope])
@@ -295,6 +295,6 @@ async def test_each_way_to_cancel_run_finishes_the_handler_and_ends_the_session(
         return b"done"
 
     task = await line.near.tasks.enqueue("grade")
-    await leave(worker.run(), has_begun)
+    await leave(worker.run, has_begun)
     assert (await line.near.tasks.get(task)).task.result == b"done"
     assert [each async for each in line.near.sessions.list()] == []
