@@ -208,6 +208,25 @@ async def test_an_overloaded_peer_is_asked_again_after_the_time_it_names(
     assert times[1] - times[0] >= 0.2
 
 
+async def test_a_call_that_a_flooded_peer_cancels_is_repeated_after_a_pause(
+    peers: Peers, connect: Connect
+) -> None:
+    a, b = peers
+    times: list[float] = []
+
+    async def cancels(request: Request, context: Context) -> Response:
+        times.append(time.monotonic())
+        if len(times) <= 5:
+            await context.abort(grpc.StatusCode.CANCELLED, "CANCELLED")
+        return await accept(request, context)
+
+    a.answers["EnqueueTask"] = b.answers["EnqueueTask"] = cancels
+    client = await connect(a)
+    await client.tasks.enqueue("grade")
+    assert a.of("EnqueueTask") + b.of("EnqueueTask") == a.of("EnqueueTask")[:1] * 6
+    assert times[-1] - times[0] >= 0.1
+
+
 async def test_a_full_table_without_a_retry_time_is_an_error_at_once(
     peers: Peers, connect: Connect
 ) -> None:

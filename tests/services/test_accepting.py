@@ -5,12 +5,15 @@ from __future__ import annotations
 import asyncio
 import itertools
 import time
+from collections import Counter
 from contextlib import asynccontextmanager
+from functools import partial
 from unittest.mock import Mock
 
 import grpc
 import pytest
 
+from gaia_grpc.common.rate import Rate
 from gaia_grpc.services.port import accepting
 from gaia_grpc.services.port.arrivals import Arrivals
 from tests.support.patience import PATIENCE_S
@@ -39,9 +42,9 @@ async def serve(interceptor=Passing, own_lanes=()):
 
     server = new_server(interceptor, own_lanes)
     server.add_registered_method_handlers("S", {"M": grpc.unary_unary_rpc_method_handler(echo)})
-    port = server.add_insecure_port("127.0.0.1:0")
+    server.address = f"127.0.0.1:{server.add_insecure_port('127.0.0.1:0')}"
     await server.start()
-    async with grpc.aio.insecure_channel(f"127.0.0.1:{port}") as channel:
+    async with grpc.aio.insecure_channel(server.address) as channel:
         yield server, channel.unary_unary("/S/M")
     await server.stop(None)
 
@@ -107,6 +110,23 @@ async def test_a_stop_during_a_burst_leaves_no_call_waiting(served):
         await asyncio.gather(*calls, return_exceptions=True)
         await asyncio.gather(*requests_of(server))
     assert not [task for task in asyncio.all_tasks() if "_request_" in repr(task.get_coro())]
+
+
+async def test_a_flood_is_cancelled_once_it_was_told_and_others_still_get_a_status(monkeypatch):
+    async def refusals(call, count):
+        calls = [call(b"x", timeout=PATIENCE_S) for _ in range(count)]
+        return Counter([(await each.code()).name for each in calls])
+
+    monkeypatch.setattr(accepting, "Rate", partial(Rate, lambda: 0.0))
+    monkeypatch.setattr(accepting, "STATUSES_A_SECOND", 2)
+    monkeypatch.setattr(Arrivals, "admits", lambda *_: False)
+    monkeypatch.setattr(Arrivals, "_is_late", lambda *_: True)
+    async with serve() as (server, call):
+        assert await refusals(call, 200) == {"RESOURCE_EXHAUSTED": 120, "CANCELLED": 80}
+        own = [("grpc.use_local_subchannel_pool", 1)]
+        async with grpc.aio.insecure_channel(server.address, own) as other:
+            assert await refusals(other.unary_unary("/S/M"), 3) == {"RESOURCE_EXHAUSTED": 3}
+        assert server._server.intake.refused == 203
 
 
 async def test_other_servers_of_the_process_stay_as_they_are(served):

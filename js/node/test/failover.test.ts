@@ -156,6 +156,17 @@ describe("a client", { concurrency: true }, () => {
     assert.ok(Number(times[1]) - Number(times[0]) > 290);
   });
 
+  it("pauses before it repeats a call that a flooded peer has cancelled", async (test) => {
+    const times: number[] = [];
+    const enqueueTask = () => {
+      if (times.push(performance.now()) > 4) return enqueued("t-1");
+      throw new ConnectError("", Code.Canceled);
+    };
+    const cluster = await startFake(test, (router) => router.service(TaskService, { enqueueTask }));
+    assert.equal((await connect({ cluster }).enqueue("grade")).id, "t-1");
+    assert.ok(Number(times[4]) - Number(times[0]) > 100, `${times}`);
+  });
+
   it("continues an output at the byte where its stream broke", async (test) => {
     const output = Buffer.from("Zoë counts 💥 words");
     const watchOutput = async function* ({ offset, claimToken }: WatchOutputRequest) {
