@@ -211,19 +211,22 @@ async def test_a_program_that_hangs_is_ended(monkeypatch):
         await run_program("sleep", ["sleep", "600"])
 
 
-async def test_temporal_stays_on_loopback_and_checks_no_version(tmp_path, monkeypatch):
+@pytest.mark.parametrize("is_tuned", [False, True])
+async def test_temporal_stays_on_loopback_and_checks_no_version(tmp_path, monkeypatch, is_tuned):
     @asynccontextmanager
     async def run_server(command, port, log, environment):
         assert {"--ip=127.0.0.1", "--headless", "--disable-config-file"} <= set(command)
         own = {name: environment[name] for name in environment if name.startswith("TEMPORAL")}
         assert own == {"TEMPORAL_VERSION_CHECK_DISABLED": "1"}
+        assert "--dynamic-config-value=frontend.enableServerVersionCheck=false" in command
+        assert ("--sqlite-pragma=journal_mode=WAL" in command) == is_tuned
         yield 0
 
     monkeypatch.setenv("TEMPORAL_ADDRESS", "127.0.0.1:1")
     monkeypatch.setattr(temporal, "run_server", run_server)
     monkeypatch.setattr(temporal, "add_library", lambda _: tmp_path)
     monkeypatch.setattr(temporal, "find_conda_program", lambda program, package: program)
-    async with temporal.start_temporal(tmp_path):
+    async with temporal.start_temporal(tmp_path, is_tuned=is_tuned):
         pass
 
 

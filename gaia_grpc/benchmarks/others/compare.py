@@ -66,10 +66,12 @@ SYSTEMS: Mapping[str, Start] = {
 }
 DIALOG = "GAIA with a dialog"
 TEMPORAL = "Temporal with an update"
+TUNED_TEMPORAL = "tuned Temporal with an update"
 DBOS_CHAT = "DBOS with messages and events"
 CHAT_SYSTEMS: Mapping[str, Start] = {
     DIALOG: start_gaia_with_chats,
     TEMPORAL: start_temporal,
+    TUNED_TEMPORAL: partial(start_temporal, is_tuned=True),
     DBOS_CHAT: partial(start_dbos, chats=True),
 }
 HOW: Mapping[str, str] = {
@@ -85,6 +87,8 @@ HOW: Mapping[str, str] = {
     DBOS: "1 PostgreSQL, fsync, not replicated, polled every 10 ms; caller and worker in 1 process",
     DIALOG: "3 peers, fsync; caller and worker in 1 process",
     TEMPORAL: "1 development server, SQLite, fsync, not replicated; caller and worker in 1 process",
+    TUNED_TEMPORAL: "1 development server, SQLite with a write-ahead log, fsync, not replicated; "
+    "eager activities, no sandbox; caller and worker in 1 process",
     DBOS_CHAT: "1 PostgreSQL, fsync, not replicated; caller and worker in 1 process",
 }
 
@@ -123,8 +127,10 @@ RATIOS = (
     Ratio(steps.RATE, TYPED, DBOS),
     Ratio(steps.LONE, TYPED, DBOS),
     Ratio(turns.RATE, DIALOG, TEMPORAL, 3.0),
+    Ratio(turns.RATE, DIALOG, TUNED_TEMPORAL, 3.0),
     Ratio(turns.RATE, DIALOG, DBOS_CHAT, 2.0),
     Ratio(turns.LONE, DIALOG, TEMPORAL),
+    Ratio(turns.LONE, DIALOG, TUNED_TEMPORAL),
     Ratio(turns.LONE, DIALOG, DBOS_CHAT),
 )
 

@@ -22,15 +22,17 @@ OPTIONS = (
     "--headless",
     "--disable-config-file",
     "--dynamic-config-value=frontend.enableServerVersionCheck=false",
-    # The next two are faster than the defaults, and as durable.
+)
+TUNING = (
     "--dynamic-config-value=system.enableActivityEagerExecution=true",
     "--sqlite-pragma=journal_mode=WAL",
     "--sqlite-pragma=synchronous=FULL",
 )
+"""Faster than the defaults, and as durable."""
 
 
 @asynccontextmanager
-async def start_temporal(folder: Path) -> AsyncIterator[StepSystem]:
+async def start_temporal(folder: Path, *, is_tuned: bool = False) -> AsyncIterator[StepSystem]:
     """Starts the server. Caller and worker get their own process, with their own libraries."""
     environment = {
         name: value
@@ -40,7 +42,7 @@ async def start_temporal(folder: Path) -> AsyncIterator[StepSystem]:
     environment["TEMPORAL_VERSION_CHECK_DISABLED"] = "1"
     environment["PYTHONPATH"] += os.pathsep + str(add_library(LIBRARY))
     program, (port,) = find_conda_program("temporal", "temporalio-cli"), free_ports(1)
-    command = [program, "server", "start-dev", f"--port={port}", *OPTIONS]
+    command = [program, "server", "start-dev", f"--port={port}", *OPTIONS, *TUNING * is_tuned]
     command += [f"--db-filename={folder / 'temporal.db'}", f"--env-file={folder / 'none.yaml'}"]
     async with run_server(command, port, folder / "temporal.log", environment) as pid:
-        yield measured_by("Temporal", [APP, str(port), str(pid)], environment)
+        yield measured_by("Temporal", [APP, str(port), str(pid), str(int(is_tuned))], environment)

@@ -1,7 +1,6 @@
 """The caller and worker of Temporal's chats. Prints its results as JSON.
 
-A turn is an update with one activity. Temporal gets favorable settings: its workflows run without
-the sandbox, and the server hands an activity straight to the worker that has asked for it.
+A turn is an update with one activity. When it is tuned, workflows run without the sandbox.
 """
 
 from __future__ import annotations
@@ -15,11 +14,13 @@ from functools import partial
 from temporalio import activity, workflow
 from temporalio.client import Client
 from temporalio.worker import UnsandboxedWorkflowRunner, Worker
+from temporalio.worker.workflow_sandbox import SandboxedWorkflowRunner
 
-from gaia_grpc.benchmarks.figures import cpu_seconds
-from gaia_grpc.benchmarks.others import turns
-from gaia_grpc.benchmarks.others.system import wait_until_it_works
-from gaia_grpc.common.event_loop import new_event_loop
+with workflow.unsafe.imports_passed_through():
+    from gaia_grpc.benchmarks.figures import cpu_seconds
+    from gaia_grpc.benchmarks.others import turns
+    from gaia_grpc.benchmarks.others.system import wait_until_it_works
+    from gaia_grpc.common.event_loop import new_event_loop
 
 QUEUE = "bench"
 
@@ -55,7 +56,7 @@ class Chat:
             return reply
 
 
-async def main(port: int, server_pid: int, *sizes: int) -> None:
+async def main(port: int, server_pid: int, is_tuned: int, *sizes: int) -> None:
     client = await wait_until_it_works(partial(Client.connect, f"127.0.0.1:{port}"))
 
     async def start_chat(key: str) -> turns.Ask:
@@ -67,7 +68,7 @@ async def main(port: int, server_pid: int, *sizes: int) -> None:
         task_queue=QUEUE,
         workflows=[Chat],
         activities=[answer],
-        workflow_runner=UnsandboxedWorkflowRunner(),
+        workflow_runner=UnsandboxedWorkflowRunner() if is_tuned else SandboxedWorkflowRunner(),
     ):
         cpu_s = partial(cpu_seconds, server_pid)
         print(json.dumps(await turns.measure_turns(start_chat, cpu_s, *sizes)))
