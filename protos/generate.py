@@ -6,8 +6,8 @@
 It needs only the standard library. The first run installs the extra `proto` of pyproject.toml into
 an environment of its own.
 
-The generator's version is old on purpose. The generated code works with this version of grpcio and
-protobuf and with newer ones, but not with older ones. So users may install any of these.
+The generator is the oldest one that has wheels for every supported Python. The generated code works
+with its version of grpcio and protobuf and with newer ones, so users may install any of these.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 GENERATOR = PROJECT["optional-dependencies"]["proto"]
-PINS = (*GENERATOR, "grpcio==1.76.0", "protobuf==6.33.6", "setuptools==80.9.0")
+PINS = (*GENERATOR, "grpcio==1.84.0", "protobuf==7.35.1", "setuptools==84.2.1")
 SERVICE = re.compile(r"^\s*service\s+\w+\s*\{", re.MULTILINE)
 GRPC_OUTPUT = "quiet,generate_concrete_servicer_stubs"
 

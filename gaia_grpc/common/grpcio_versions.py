@@ -12,10 +12,7 @@ from __future__ import annotations
 from typing import Final
 
 TESTED: Final = ("1.84", "1.85", "1.86")
-"""Minor versions, each with its bug-fix releases. Add a new one to .ci/constraints.txt too.
-
-With 1.80 to 1.83, the patched server sometimes never responds to the first call of a burst.
-"""
+"""Minor versions, each with its bug-fix releases. Add a new one to .ci/constraints.txt too."""
 
 
 def installed() -> str:
