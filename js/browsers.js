@@ -83,8 +83,8 @@ function indexScriptFeatures() {
     for (const [key, member] of membersOf(feature)) {
       const name = key.replace(/_static$/, "");
       add(`${owner}.${name}`, member);
-      // The functions of CSS are named after units, such as `s`, and so are minified methods.
-      if (owner !== "CSS") add(`.${name}(`, member);
+      // Minified methods look like the units of CSS, and like the channels of its colors.
+      if (owner !== "CSS" && name.length > 1) add(`.${name}(`, member);
       if (owner === "Window") add(name, member);
       if (/^(Window|Document|Navigator|Crypto)$/.test(owner))
         add(`${owner.toLowerCase()}.${name}`, member);

@@ -1,23 +1,22 @@
 #!/usr/bin/env bash
-# Installs the tools of js/ and js/node/, and Node.js first if it is missing.
+# Installs the tools of js/ and js/node/, and Node.js first if it is missing or too old.
 # Does nothing if they are up to date. Exits with 3 if there is no way to get Node.js.
 set -euo pipefail
 cd "$(dirname "$0")"
 own="$PWD/../.cache/node"
-PATH="$PATH:$own/bin"
+PATH="$own/bin:$PATH"
 
-has_node() { command -v node >/dev/null && command -v npm >/dev/null; }
+has_node() {
+  command -v npm >/dev/null && node -e 'process.exit(+(parseInt(process.versions.node) < 26))' 2>/dev/null
+}
 
 if ! has_node && command -v micromamba >/dev/null; then
   echo "installing Node.js from conda-forge into .cache/node (once) ..."
-  micromamba create --quiet --yes --prefix "$own" --channel conda-forge 'nodejs>=20' || true
-fi
-if ! has_node && command -v apt-get >/dev/null && [ "$(id -u)" -eq 0 ]; then
-  echo "installing Debian's nodejs and npm (once) ..."
-  { apt-get update -qq && apt-get install -y -qq --no-install-recommends nodejs npm; } >/dev/null || true
+  micromamba create --quiet --yes --prefix "$own" --channel conda-forge 'nodejs>=26' || true
+  hash -r
 fi
 if ! has_node; then
-  echo "Node.js is missing, which the checks of js/ and some tests need (Debian: apt install npm)" >&2
+  echo "Node.js 26 or newer is missing, which the checks of js/ and some tests need" >&2
   exit 3
 fi
 

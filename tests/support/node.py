@@ -14,7 +14,7 @@ from tests.support.patience import PATIENCE_S
 
 MODULES = ROOT / "js" / "node_modules"
 OWN_NODE = ROOT / ".cache" / "node" / "bin"
-"""Where `make js-tools` puts Node.js on a machine that has none."""
+"""Where `make js-tools` puts Node.js on a machine that has none, or an old one."""
 
 
 def node_modules() -> Path:
@@ -25,7 +25,7 @@ def node_modules() -> Path:
 
 
 def search_path() -> str:
-    return os.pathsep.join([str(MODULES / ".bin"), os.environ.get("PATH", ""), str(OWN_NODE)])
+    return os.pathsep.join([str(MODULES / ".bin"), str(OWN_NODE), os.environ.get("PATH", "")])
 
 
 def run_tool(*command: str | Path, cwd: Path, fails: bool = False) -> str:
