@@ -1,5 +1,5 @@
 # One image for peers, web pages and commands:  docker build -f deploy/docker/Dockerfile -t gaia .
-FROM python:3.13-slim AS build
+FROM python:3.15-slim AS build
 WORKDIR /src
 COPY pyproject.toml README.md LICENSE ./
 COPY deploy deploy
@@ -16,7 +16,7 @@ RUN python -m venv /opt/gaia \
     && /opt/gaia/bin/pip check \
     && /opt/gaia/bin/pip uninstall --yes pip
 
-FROM python:3.13-slim
+FROM python:3.15-slim
 COPY --from=build /opt/gaia /opt/gaia
 RUN useradd --uid 10001 --home-dir /var/lib/gaia --create-home gaia
 ENV PATH=/opt/gaia/bin:$PATH \

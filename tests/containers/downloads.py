@@ -9,7 +9,8 @@ from tests.systemd.image import bootstrap
 CACHE = ROOT / ".cache/containers"
 WHEELS = CACHE / "wheels"
 SUITE, PYTHON = "trixie", "3.13"
-BASE_IMAGE = f"python:{PYTHON}-slim"
+BASE_IMAGE = "python:3.15-slim"
+"""Its stand-in has the older Python of `SUITE`."""
 
 
 def download_engine():
