@@ -112,7 +112,7 @@ class Lesson:
 
         first = await browser.post(f"{API}GetWork", '{"withClosed":true}')
         self._stack.callback(asyncio.create_task(follow(first)).cancel)
-        return browser.token
+        return str(browser.token)
 
     def _tell(self, token: str, **changes: str) -> str:
         """Returns a page's next message about its place."""
