@@ -47,6 +47,8 @@ for module, names in MISSING_NAMES.items():
         vars(module).pop(name, None)
         if name in getattr(module, "__all__", ()):  # trio reads each name in this list
             module.__all__.remove(name)
+if hasattr(os, "process_cpu_count"):  # it would call sched_getaffinity
+    os.process_cpu_count = os.cpu_count
 for functions in (os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks):
     functions.add(stat)
 os.stat = stat
