@@ -63,6 +63,7 @@ def test_a_write_error_without_a_limit_is_fatal(directory: Path) -> None:
     assert sorted(os.listdir(directory / "n1")) == [
         "acknowledged.mark", "applied.mark", "lock", "raft.db", "raft.db-wal", "snapshots",
     ]  # fmt: skip
+    opened.close()
 
 
 @contextmanager
