@@ -3,6 +3,10 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Iterable
+from typing import Any, TypeVar
+
+Future = TypeVar("Future", bound="asyncio.Future[Any]")
 
 _OWN_METHODS = ("_read_ready_cb", "_write_ready")
 
@@ -13,3 +17,20 @@ def free_transport(transport: asyncio.BaseTransport) -> None:
         for name in _OWN_METHODS:
             if hasattr(transport, name):
                 setattr(transport, name, None)
+
+
+async def wait(
+    futures: Iterable[Future],
+    *,
+    timeout: float | None = None,  # as in asyncio
+    return_when: str = asyncio.ALL_COMPLETED,
+) -> tuple[set[Future], set[Future]]:
+    """`asyncio.wait`, for the tasks of a peer.
+
+    From Python 3.14 on, its frame refers to the calling task, which keeps its cancellation.
+    """
+    try:
+        return await asyncio.wait(futures, timeout=timeout, return_when=return_when)
+    except asyncio.CancelledError as error:
+        error.__traceback__ = None
+        raise

@@ -13,6 +13,7 @@ from ipaddress import ip_address
 from typing import Final
 from weakref import WeakKeyDictionary
 
+from gaia_grpc.common import cycles
 from gaia_grpc.common.addresses import find_hosts, split_address
 from gaia_grpc.errors import ConfigError
 
@@ -75,5 +76,5 @@ async def resolve(address: str) -> list[str]:
     if (name := _name_of(address)) is None:
         return await find_hosts(address)
     lookup = name.look_up()
-    await asyncio.wait([lookup], timeout=FRESH_WAIT_S if name.hosts else None)
+    await cycles.wait([lookup], timeout=FRESH_WAIT_S if name.hosts else None)
     return name.hosts or lookup.result()

@@ -15,6 +15,7 @@ from typing import Any, Final, NamedTuple
 import grpc
 import structlog
 
+from gaia_grpc.common import cycles
 from gaia_grpc.common.addresses import is_wildcard, split_address
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.headers import Metadata
@@ -157,7 +158,7 @@ class Server:
                 connection.abort()
         await self._until_empty(CLEAN_UP_S)
         if self._tasks:
-            await asyncio.wait(self._tasks, timeout=CLEAN_UP_S)
+            await cycles.wait(self._tasks, timeout=CLEAN_UP_S)
 
     async def _until_empty(self, timeout_s: float) -> None:
         if self.connections and timeout_s:

@@ -12,6 +12,7 @@ from functools import partial
 from gaia.command.v1 import command_pb2
 from gaia.session.v1 import session_pb2
 
+from gaia_grpc.common import cycles
 from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import DrainingError, OutcomeUnknownError, OverloadedError
@@ -138,4 +139,4 @@ class HeartbeatCollector:
         self._closed = True
         self._flush()
         while self._batches:
-            await asyncio.wait(set(self._batches))
+            await cycles.wait(set(self._batches))

@@ -11,6 +11,7 @@ import structlog
 from gaia.command.v1 import command_pb2, query_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.common import cycles
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import ReadConsistency, ReplicatedLog
 from gaia_grpc.services.due_times import plan_run
@@ -37,7 +38,7 @@ class ScheduleRunner:
     async def close(self) -> None:
         if self._task is not None:
             self._task.cancel()
-            await asyncio.wait((self._task,))
+            await cycles.wait((self._task,))
 
     async def _run(self) -> None:
         while True:

@@ -19,6 +19,7 @@ import grpc
 from gaia.raft.v1 import raft_pb2 as pb
 from gaia.raft.v1 import raft_pb2_grpc
 
+from gaia_grpc.common import cycles
 from gaia_grpc.errors import (
     GaiaError,
     IdentityRefusedError,
@@ -170,7 +171,7 @@ class ForwardStream:
                 hello = hello_to_proto(self._inbound.hello(self._peer))
                 await call.write(pb.ForwardRequest(hello=hello))
                 if not await accepted(call, self._peer, self._inbound):
-                    await asyncio.wait([reader])
+                    await cycles.wait([reader])
                     return
             self.down_since_s = None
             while not self._broken and not self._closing.is_set():

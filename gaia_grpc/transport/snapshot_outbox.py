@@ -12,6 +12,7 @@ from typing import Any
 
 import grpc
 
+from gaia_grpc.common import cycles
 from gaia_grpc.errors import GaiaError, StorageFullError
 from gaia_grpc.raft.types import NodeId, SnapshotMeta, Term
 from gaia_grpc.transport.api import InboundHandler, OutgoingSnapshot
@@ -78,7 +79,7 @@ class SnapshotOutbox:
         self._closing = True
         self.cancel()
         while self._transfer is not None:
-            await asyncio.wait([self._transfer.task])
+            await cycles.wait([self._transfer.task])
             # The report is a callback of the task, due in the same turn.
             await asyncio.sleep(0)
 

@@ -14,6 +14,7 @@ from dataclasses import replace
 from gaia.cluster.v1 import cluster_pb2
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc.common import cycles
 from gaia_grpc.errors import (
     GaiaError,
     NotFoundError,
@@ -162,7 +163,7 @@ class FakeNode(HandledLog):
 
     async def _wait_status(self, timeout_s: float) -> object:
         # The status changes only by `set_status`, which wakes waiting callers itself.
-        return await asyncio.wait((asyncio.get_running_loop().create_future(),), timeout=timeout_s)
+        return await cycles.wait((asyncio.get_running_loop().create_future(),), timeout=timeout_s)
 
     # --- inside --------------------------------------------------------------------------------
 

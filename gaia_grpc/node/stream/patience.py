@@ -8,6 +8,7 @@ from typing import TypeVar
 
 import structlog
 
+from gaia_grpc.common import cycles
 from gaia_grpc.config import StreamConfig
 from gaia_grpc.errors import NotFoundError, StartupError, UnavailableError
 from gaia_grpc.node.stream.api import RefusedError
@@ -43,4 +44,4 @@ async def insist(config: StreamConfig, call: Callable[[], Awaitable[Result]]) ->
 async def end_task(task: asyncio.Task[None] | None) -> None:
     """Cancels a task until it has ended: nats-py swallows some cancellations."""
     while task is not None and task.cancel():
-        await asyncio.wait((task,), timeout=_AGAIN_S)
+        await cycles.wait((task,), timeout=_AGAIN_S)

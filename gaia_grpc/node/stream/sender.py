@@ -13,6 +13,7 @@ import uuid
 from collections import deque
 from dataclasses import dataclass
 
+from gaia_grpc.common import cycles
 from gaia_grpc.common.histogram import DISK_BOUNDS_S, Histogram
 from gaia_grpc.config import StreamConfig
 from gaia_grpc.errors import GaiaError, InvalidArgumentError, OutcomeUnknownError, UnavailableError
@@ -170,7 +171,7 @@ class Sender:
     async def stop(self, why: str) -> None:
         """Sends nothing more."""
         self._task.cancel()
-        await asyncio.wait((self._task,))
+        await cycles.wait((self._task,))
         await end_task(self._flushing)
         self.abandon(why)
 

@@ -10,6 +10,7 @@ from typing import Any
 from gaia.command.v1 import query_pb2
 from gaia.common.v1.common_pb2 import CONSISTENCY_LINEARIZABLE, CONSISTENCY_LOCAL
 
+from gaia_grpc.common import cycles
 from gaia_grpc.errors import DomainError
 from gaia_grpc.services.answers.recent_work import RecentWork
 from gaia_grpc.services.ingress import Ingress
@@ -79,7 +80,7 @@ class WaitingReads(LongPolls):
             for topic, version in zip(topics, versions, strict=True)
         ]
         try:
-            await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
+            await cycles.wait(waits, return_when=asyncio.FIRST_COMPLETED)
         finally:
             for each in waits:
                 each.cancel()

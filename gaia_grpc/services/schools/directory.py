@@ -16,6 +16,7 @@ from gaia.command.v1 import query_pb2
 from gaia.common.v1 import common_pb2
 from gaia.school.v1 import school_pb2
 
+from gaia_grpc.common import cycles
 from gaia_grpc.common.file_state import signature
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import AlreadyExistsError, ConfigError, GaiaError
@@ -68,7 +69,7 @@ class Directory:
         for task in tasks:
             task.cancel()
         if tasks:
-            await asyncio.wait(tasks)
+            await cycles.wait(tasks)
 
     async def cells(self) -> list[school_pb2.Cell]:
         """Returns the cells of the file by name; none without a file."""

@@ -23,6 +23,7 @@ from nats.errors import Error as NatsError
 from nats.js import JetStreamContext
 from nats.js.errors import APIError
 
+from gaia_grpc.common import cycles
 from gaia_grpc.common.addresses import is_loopback
 from gaia_grpc.common.cycles import free_transport
 from gaia_grpc.errors import ConfigError, StartupError, StorageFullError, UnavailableError
@@ -165,7 +166,7 @@ class Connection:
                 try:
                     # nats-py goes on waiting after the end of the connection.
                     while client.is_connected and not pong.done():
-                        await asyncio.wait((pong,), timeout=_LOOK_S)
+                        await cycles.wait((pong,), timeout=_LOOK_S)
                 finally:
                     if not pong.cancel():
                         pong.exception()  # the connection has ended
