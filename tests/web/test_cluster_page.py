@@ -589,7 +589,12 @@ async def test_a_refused_retry_and_a_refused_search_show_their_reasons(site: Sit
         await expect(page.get_by_role("alert")).to_have_text(
             f"Try again {second} {refusal.value.message}"
         )
+        await page.set_viewport_size({"width": 320, "height": 900})  # hides the button
+        await page.wait_for_function("innerWidth === 320")
+        await page.evaluate("new Promise(requestAnimationFrame)")
+        assert await page.locator("[data-resting]:focus").count() == 1  # before any change
         await check_access(page)
+        await expect(page.get_by_role("button", name="Try again")).to_be_focused()
         await page.get_by_role("button", name="Close").click()
         await expect(page.get_by_role("alert")).to_have_count(0)
 

@@ -125,4 +125,5 @@ export function keepFocus() {
   });
   const changes = { subtree: true, childList: true, attributes: true };
   new MutationObserver(follow).observe(document.body, changes);
+  addEventListener("resize", () => follow([])); // a narrow layout hides some controls
 }
