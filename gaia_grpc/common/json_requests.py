@@ -78,8 +78,9 @@ def _is_base64(value: object, typed: bool) -> bool:
         return False
     # The command `base64` breaks its lines.
     text = "".join(map(str.strip, value.split("\n"))).rstrip("=")
+    text = text.replace("-", "+").replace("_", "/")
     try:
-        data = base64.b64decode(text + "=" * (-len(text) % 4), altchars="-_", validate=True)
+        data = base64.b64decode(text + "=" * (-len(text) % 4), validate=True)
         if typed and re.fullmatch("[A-Za-z]?[a-z]+|[A-Z]+", value):
             data.decode("utf-8")
     except ValueError:

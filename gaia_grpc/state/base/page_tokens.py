@@ -34,7 +34,8 @@ def decode(request: Message, token: str) -> str:
     if not token:
         return ""
     try:
-        raw = base64.b64decode(token + "=" * (-len(token) % 4), altchars=b"-_", validate=True)
+        text = token.replace("-", "+").replace("_", "/")
+        raw = base64.b64decode(text + "=" * (-len(text) % 4), validate=True)
         version, digest = raw[:1], raw[1 : 1 + DIGEST_BYTES]
         last_key = raw[1 + DIGEST_BYTES :].decode()
     except (binascii.Error, ValueError) as error:
