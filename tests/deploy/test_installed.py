@@ -196,7 +196,9 @@ def install_lowest(installed, wheel, uv_program, extras=()):
         caps.append(f"{wanted.name}<{bound.major}.{bound.minor + 1}")
     # Without caps, uv raises a package silently if that suits another one that it chose before.
     (installed.folder / "caps.txt").write_text("\n".join(caps))
-    installed.create()
+    # The lowest versions have wheels only for older Pythons.
+    oldest = PROJECT["requires-python"].removeprefix(">=")
+    installed.run(uv_program, "venv", "--python", oldest, installed.venv)
     uv = (uv_program, "pip", "install", "--python", installed.venv)
     lowest = ("--resolution", "lowest-direct", "-c", "caps.txt", "-r", ROOT / "pyproject.toml")
     installed.run(*uv, *lowest, *(f"--extra={name}" for name in extras))
