@@ -11,6 +11,7 @@ import shutil
 import signal
 import subprocess
 import sys
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -18,6 +19,7 @@ import pytest
 from gaia_grpc.errors import StartupError, StorageError
 from gaia_grpc.raft.types import NodeId
 from gaia_grpc.storage.directory import DataDirectory
+from tests.storage import syncs
 from tests.support.patience import PATIENCE_S
 
 N1 = NodeId("n1")
@@ -90,16 +92,8 @@ def test_kill_9_amid_writes_keeps_every_acknowledged_one(tmp_path: Path) -> None
         check(tmp_path, seen, seen + 1)
 
 
-def run_with_fault(path: Path, fault: str) -> subprocess.CompletedProcess[bytes]:
-    assert STRACE is not None
-    call = fault.split(":")[0]
-    # Coverage writes files of its own, which must not meet the fault.
-    quiet = {key: value for key, value in os.environ.items() if not key.startswith("COVERAGE_")}
-    return subprocess.run(
-        [STRACE, "-f", "-qq", "-o", os.devnull, "-e", f"trace={call}", "-e", f"inject={fault}",
-         sys.executable, "-c", WRITER, str(path), "40"],
-        capture_output=True, timeout=3 * PATIENCE_S, check=False, env=quiet,
-    )  # fmt: skip
+PROGRAM = ("-c", WRITER, syncs.FOLDER, "40")
+run_with_fault = partial(syncs.run_with_fault, PROGRAM)
 
 
 def strace_works() -> bool:
@@ -121,20 +115,16 @@ needs_strace = pytest.mark.skipif(
 
 @pytest.mark.slow
 @needs_strace
-@pytest.mark.parametrize(
-    ("call", "number"),
-    [("fsync", number) for number in range(1, 8)]
-    + [
-        ("fdatasync", number)
-        for number in (1, 3, 4, 5, 7, 8, 9, 11, 13, 14, 16, 18, 20, 21, 26, 33, 48)
-    ],
-)
+@pytest.mark.parametrize("place", [*range(28), 32, 39, 54])
 def test_b23_a_failed_fsync_ends_the_process_without_an_acknowledgement(
-    tmp_path: Path, call: str, number: int
+    tmp_path: Path, place: int
 ) -> None:
     """Commits, checkpoints and directories: a second fsync that succeeds proves nothing."""
-    path = tmp_path / "n1"
-    child = run_with_fault(path, f"{call}:error=EIO:when={number}")
+    path, sync = tmp_path / "n1", syncs.syncs_of(PROGRAM)[place]
+    child = run_with_fault(path, sync.fault)
+    if sync.is_ignored:
+        assert child.returncode == 0, child.stderr
+        return
     assert child.returncode == 3, child.stderr
     assert child.stderr.startswith(b"failed: ")
     assert child.stderr.count(b"\n") == 1

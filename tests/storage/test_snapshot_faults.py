@@ -8,7 +8,6 @@ import os
 import resource
 import shutil
 import subprocess
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -28,7 +27,8 @@ from gaia_grpc.storage.files import SystemFiles
 from gaia_grpc.storage.memory_files import Hook, os_error
 from gaia_grpc.storage.snapshot_file import BLOCK_BYTES, CRC_BYTES, pack_block
 from gaia_grpc.storage.snapshots import FileSnapshotStore
-from tests.storage.recording import STRACE, strace_works
+from tests.storage import syncs
+from tests.storage.recording import strace_works
 from tests.storage.scenario import (
     N1,
     batch,
@@ -276,31 +276,17 @@ def test_b23_any_failed_operation_of_the_twin_ends_it() -> None:
         assert log.load() in truth[len(seen) - 1 : len(seen) + 1]
 
 
-def failures(calls: tuple[tuple[str, int, int], ...]) -> list[tuple[str, int]]:
-    return [(call, number) for call, last, step in calls for number in range(1, last + 1, step)]
-
-
 @pytest.mark.slow
 @pytest.mark.skipif(not strace_works(), reason="strace is not here (or may not trace)")
-@pytest.mark.parametrize(("call", "number"), failures((("fsync", 19, 1), ("fdatasync", 32, 3))))
-@pytest.mark.slow
+@pytest.mark.parametrize("place", range(51))
 @pytest.mark.uncounted
-def test_b23_a_failed_fsync_ends_a_process_that_snapshots(
-    tmp_path: Path, call: str, number: int
-) -> None:
+def test_b23_a_failed_fsync_ends_a_process_that_snapshots(tmp_path: Path, place: int) -> None:
     """The failures hit snapshot files, their directory, and the journal between them."""
-    assert STRACE is not None
-    quiet = {key: value for key, value in os.environ.items() if not key.startswith("COVERAGE_")}
-    script = Path(__file__).with_name("scenario.py")
-    child = subprocess.run(
-        [STRACE, "-f", "-qq", "-o", os.devnull, "-e", f"trace={call}", "-e",
-         f"inject={call}:error=EIO:when={number}", sys.executable, str(script),
-         str(tmp_path / "n1")],
-        capture_output=True, timeout=3 * PATIENCE_S, check=False, env=quiet,
-    )  # fmt: skip
-    if child.returncode == 0 and call == "fdatasync":
-        # SQLite syncs directories too, and ignores errors of that. Our own sync comes before it.
-        assert number in (2, 10, 15)
+    program = (str(Path(__file__).with_name("scenario.py")), syncs.FOLDER)
+    sync = syncs.syncs_of(program)[place]
+    child = syncs.run_with_fault(program, tmp_path / "n1", sync.fault)
+    if sync.is_ignored:
+        assert child.returncode == 0, child.stderr
         return
     assert child.returncode == 3, child.stderr
     assert child.stderr.startswith(b"failed: ")

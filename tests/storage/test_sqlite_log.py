@@ -89,10 +89,10 @@ def test_log_equals_a_list_across_restarts(
     writes: list[list[tuple[float, int, bool]]], data: st.DataObject
 ) -> None:
     path = Path(tempfile.mkdtemp(dir="/dev/shm" if Path("/dev/shm").is_dir() else None))
+    opened = DataDirectory.open(path, N1)
     try:
         model: list[Entry] = []
         state = HardState()
-        opened = DataDirectory.open(path, N1)
         term = 1
         for group in writes:
             batches = []
@@ -115,8 +115,8 @@ def test_log_equals_a_list_across_restarts(
             restored = opened.log.load()
             assert restored.entries == tuple(model)
             assert restored.hard_state == state
-        opened.close()
     finally:
+        opened.close()
         shutil.rmtree(path)
 
 
