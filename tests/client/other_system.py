@@ -74,6 +74,7 @@ lock, fcntl_flags = fcntl.flock, fcntl.LOCK_EX | fcntl.LOCK_NB
 
 
 def become_windows() -> None:
+    asyncio.new_event_loop().close()  # asyncio then keeps this system's kind of loop
     sys.platform = "win32"
     for module in ("fcntl", "resource", "termios", "pwd", "grp"):
         sys.modules[module] = None

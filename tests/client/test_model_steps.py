@@ -181,7 +181,8 @@ async def with_httpx(provider):
 
 async def with_urllib(provider):
     headers = parse_headers(BytesIO(b"Retry-After: 7\r\n\r\n"))
-    raise HTTPError("http://127.0.0.1:9", provider.status, "busy", headers, BytesIO())
+    with HTTPError("http://127.0.0.1:9", provider.status, "busy", headers, BytesIO()) as error:
+        raise error
 
 
 async def with_an_agent(provider):

@@ -35,7 +35,8 @@ async def doors():
 async def watch(web, token):
     """Yields what returns the next message of a stream in Connect JSON, or its end."""
     reader, writer = await asyncio.open_connection(*web.address.split(":"))
-    head = f"POST {WATCH} HTTP/1.1\r\nAuthorization: Bearer {token}\r\nContent-Length: 7\r\n"
+    head = f"POST {WATCH} HTTP/1.1\r\nHost: gaia\r\nAuthorization: Bearer {token}\r\n"
+    head += "Content-Length: 7\r\n"
     writer.write(f"{head}Content-Type: application/connect+json\r\n\r\n".encode())
     writer.write(struct.pack(">BI", 0, 2) + b"{}")
 

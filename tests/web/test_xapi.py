@@ -197,7 +197,7 @@ async def test_storyline_sends_a_quiz_at_once_in_single_requests(doors):
     connections = []
     for each in quiz:
         body = json.dumps(each)
-        head = f"PUT {STATEMENTS} HTTP/1.1\r\nAuthorization: Bearer {passed}\r\n"
+        head = f"PUT {STATEMENTS} HTTP/1.1\r\nHost: gaia\r\nAuthorization: Bearer {passed}\r\n"
         reader, writer = await asyncio.open_connection(*doors.web.address.split(":"))
         writer.write(f"{head}Content-Length: {len(body)}\r\n\r\n".encode())
         connections.append((reader, writer, body))

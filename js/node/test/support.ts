@@ -71,7 +71,8 @@ export async function startProxy(
   judge: (method: string) => number | "lose the response" | undefined,
 ): Promise<string> {
   const peer = http2.connect(`http://${PEER}`);
-  const server = http2.createServer().on("stream", (down, headers) => {
+  const server = http2.createServer().on("stream", (stream, headers) => {
+    const down = stream as http2.ServerHttp2Stream;
     down.on("error", () => {});
     const verdict = judge(headers[":path"]?.split("/")[2] ?? "");
     if (typeof verdict === "number") {

@@ -8,6 +8,7 @@ import os
 import signal
 import sys
 import time
+import warnings
 from collections.abc import Callable
 
 from gaia_grpc.client import BlockingClient, Client, connect_blocking
@@ -169,6 +170,7 @@ def children_of_a_client(address: str) -> None:
             "connect": lambda: connect_blocking(address),
             "asyncio": lambda: asyncio.run(Client.connect(address).open()),
         }
+        warnings.filterwarnings("ignore", "This process .* is multi-threaded")  # Python's own
         for name, use in uses.items():
             if not (child := os.fork()):
                 try:
