@@ -37,12 +37,20 @@ TIMED = {"timeout": TIMEOUT_S}
 
 
 @pytest.fixture
-def state(monkeypatch):
+def state(peer, monkeypatch):
     """Says whether the backlog of new work is full, and how long its calls take."""
     state = SimpleNamespace(is_full=True, needed_s=0.0)
     for name in vars(state):
         read = property(lambda _, name=name: getattr(state, name))
         monkeypatch.setattr(backlog.Backlog, name, read)
+    create = arrivals.Arrivals.__init__
+
+    def with_free_lane(it, load):
+        create(it, load)
+        it._others.backlog = None
+
+    monkeypatch.setattr(arrivals.Arrivals, "__init__", with_free_lane)
+    peer.port.calls.arrivals._others.backlog = None
     monkeypatch.setattr(arrivals, "BEHIND_S", 0.0)
     holds = arrivals.Arrivals.holds
     monkeypatch.setattr(
@@ -195,6 +203,36 @@ async def test_slow_calls_of_streams_hold_back_further_ones_and_a_late_one_is_re
     disk.set()
     await running
     assert (late.code, (await patient)[0].code) == (REFUSED.value[0], 0)
+
+
+@pytest.mark.parametrize("method", ["ClaimTasks", "CancelTask"], ids=["merged", "alone"])
+async def test_slow_plain_writes_hold_back_further_calls_but_no_probe(peer, disk, method):
+    disk.set()
+    session = await peer.register()
+    task_id = (await peer.tasks.EnqueueTask(enqueue("a"), **TIMED)).task.task_id
+    disk.clear()
+    request = {
+        "ClaimTasks": task_pb2.ClaimTasksRequest(session_id=session.session_id),
+        "CancelTask": task_pb2.CancelTaskRequest(task_id=task_id),
+    }[method]
+    call, writes = getattr(peer.tasks, method), peer.port.calls.arrivals.write_backlog
+    calls = [call(request, **TIMED) for _ in range(backlog.MIN_ITEMS)]
+    await eventually(lambda: writes.is_full)
+    calls.append(call(request, **TIMED))
+    await eventually(lambda: waiting(peer) == 1)
+    await peer.cluster.GetStatus(cluster_pb2.GetStatusRequest(), **TIMED)
+    disk.set()
+    await asyncio.gather(*calls)
+    assert not writes._begun
+
+
+async def test_slow_new_work_holds_back_no_other_call(peer, disk):
+    large = task_pb2.EnqueueTaskRequest(task_type="grade", payload=bytes(20_000))
+    calls = [peer.tasks.EnqueueTask(large, **TIMED) for _ in range(backlog.MIN_ITEMS)]
+    await eventually(lambda: peer.port.calls.backlog.is_full)
+    assert await stored(peer) == []
+    disk.set()
+    await asyncio.gather(*calls)
 
 
 async def test_heartbeats_and_status_pass_the_limit_on_calls(peer):

@@ -6,8 +6,9 @@ for callers that have left. So:
 * probes, heartbeats, `GetStatus`, new work and all other calls each have a lane, and take turns;
 * within a lane, connections take turns, and the calls of each keep their order;
 * new work also waits while its backlog is full, which keeps the log quick for other writes;
-* so do the other calls of streams that need a task each, which leaves time to read the streams: a
-  call's timeout begins only when it is read;
+* the lane of all other calls has a backlog too, of the commands that they have begun;
+* so have the other calls of streams that need a task each, which leaves time to read the streams:
+  a call's timeout begins only when it is read;
 * once calls expire in a lane, it refuses those with a similar deadline that have little time left.
 
 So a burst or a stall refuses nothing, as long as all calls can begin in time.
@@ -125,8 +126,10 @@ class Arrivals:
 
     def __init__(self, load: Callable[[], float]) -> None:
         self.backlog, self.streamed_backlog = Backlog(load), Backlog(load)
+        self.write_backlog = Backlog(load)
+        """Has the commands that are no new work, except those that streams have merged."""
         self.refused = 0
-        self._new_work, self._others = _Lane(self.backlog), _Lane()
+        self._new_work, self._others = _Lane(self.backlog), _Lane(self.write_backlog)
         self._lanes = {each: _Lane() for each in VITAL} | dict.fromkeys(NEW_WORK, self._new_work)
         self._lanes[STREAMED] = _Lane(self.streamed_backlog)
         self._all_lanes = (*dict.fromkeys(self._lanes.values()), self._others)
