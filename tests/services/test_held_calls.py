@@ -235,6 +235,17 @@ async def test_slow_new_work_holds_back_no_other_call(peer, disk):
     await asyncio.gather(*calls)
 
 
+async def test_slow_writes_of_a_stream_hold_back_no_plain_call(peer, disk):
+    large = task_pb2.CompleteTaskRequest(
+        task_id="t-1", session_id="s-1", claim_token=1, result=bytes(17_000)
+    )
+    running = asyncio.create_task(exchange(await raw_stream(peer), *[large] * backlog.MIN_ITEMS))
+    await eventually(lambda: peer.port.calls.running == backlog.MIN_ITEMS)
+    assert await stored(peer) == []
+    disk.set()
+    await running
+
+
 async def test_heartbeats_and_status_pass_the_limit_on_calls(peer):
     beat = session_pb2.HeartbeatRequest(session_id=(await peer.register()).session_id)
     calls = peer.port.calls

@@ -24,13 +24,14 @@ Result: TypeAlias = bytes | batch_pb2.BatchedResult
 class CallContext:
     """The context of one call, which may last longer than the call or stream that brought it."""
 
-    __slots__ = ("_ends_s", "_is_closed", "_metadata", "_outer", "_peer")
+    __slots__ = ("_ends_s", "_is_closed", "_metadata", "_outer", "_peer", "is_streamed")
 
     def __init__(self, outer: Context, timeout_ms: int = 0, metadata: Any = None) -> None:
         self._metadata = metadata or outer.invocation_metadata()
         self._peer = outer.peer()
         self._outer = outer if isinstance(outer, CallContext) else None
         self._is_closed = False
+        self.is_streamed: bool = self._outer is not None and self._outer.is_streamed
         left_s = outer.time_remaining()
         if timeout_ms > 0 and (left_s is None or timeout_ms / 1000 < left_s):
             left_s = timeout_ms / 1000

@@ -127,7 +127,7 @@ class Arrivals:
     def __init__(self, load: Callable[[], float]) -> None:
         self.backlog, self.streamed_backlog = Backlog(load), Backlog(load)
         self.write_backlog = Backlog(load)
-        """Has the commands that are no new work, except those that streams have merged."""
+        """Has the commands of plain calls and batches that are no new work."""
         self.refused = 0
         self._new_work, self._others = _Lane(self.backlog), _Lane(self.write_backlog)
         self._lanes = {each: _Lane() for each in VITAL} | dict.fromkeys(NEW_WORK, self._new_work)
