@@ -108,6 +108,7 @@ class Calls:
         """Surrounds the call of a step or map. After an error, its name may be used again."""
         if asyncio.get_running_loop() is not self._claim.loop:
             refusal = Fail(f"{name!r}: {OTHER_LOOP}")
+            self._ending.decide(refusal)  # the function may return before its loop runs `fail`
             self._claim.loop.call_soon_threadsafe(self.fail, refusal)
             raise refusal
         scope, effects = current_scope.get(), StepEffects()
