@@ -66,7 +66,8 @@ class Scheduler(ExitStack):
         connection = self.enter_context(self._listener.accept()[0])
         connection.settimeout(HANG_S)
         [pid] = struct.unpack("i", connection.getsockopt(socket.SOL_SOCKET, socket.SO_PEERCRED, 4))
-        self._connections[pid] = connection.makefile("rw")
+        self.enter_context(suppress(BrokenPipeError))  # of the file, if its process has ended
+        self._connections[pid] = self.enter_context(connection.makefile("rw"))
 
     def request(self, process: ServerProcess, *request: object) -> Any:
         with suppress(OSError):  # `_receive` reports it

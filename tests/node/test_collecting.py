@@ -211,6 +211,7 @@ def test_a_state_that_grows_never_makes_a_long_standstill(
 
     gc.collect()
     gc.freeze()
+    gc.collect()  # or the first full one would wait for a quarter of the frozen objects
     gc.callbacks.insert(0, count)
     try:
         records = [[number] for number in range(1_000_000)]
