@@ -275,12 +275,14 @@ async def test_entries_and_heartbeats_pass_a_snapshot(cluster: Cluster) -> None:
 
 @pytest.fixture
 async def at_rest() -> AsyncIterator[None]:
-    before = len(os.listdir("/proc/self/fd"))
-    yield
-    async with asyncio.timeout(WAIT_S):
-        # gRPC closes sockets from a thread of its own.
-        while len(os.listdir("/proc/self/fd")) > before + 2:  # noqa: ASYNC110
-            await asyncio.sleep(0.02)
+    # gRPC has descriptors of its own while any channel exists. This one never connects.
+    async with grpc.aio.insecure_channel("127.0.0.1:9"):
+        before = len(os.listdir("/proc/self/fd"))
+        yield
+        async with asyncio.timeout(WAIT_S):
+            # gRPC closes sockets from a thread of its own.
+            while len(os.listdir("/proc/self/fd")) > before + 2:  # noqa: ASYNC110
+                await asyncio.sleep(0.02)
 
 
 async def test_transfers_leave_nothing_open(at_rest: None, cluster: Cluster) -> None:
