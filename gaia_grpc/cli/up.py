@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import signal
-import threading
+from contextlib import suppress
 from pathlib import Path
+from queue import Empty, SimpleQueue
 from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
@@ -66,6 +66,33 @@ RESTART_HINT = (
 )
 
 
+class StopRequest:
+    """An event that a signal handler may set.
+
+    `threading.Event.set` deadlocks in a handler that has interrupted `wait` under its lock.
+    """
+
+    def __init__(self) -> None:
+        self._is_set = False
+        self._wakeups: SimpleQueue[None] = SimpleQueue()  # its `put` is reentrant
+
+    def set(self) -> None:
+        """Asks for the stop, and ends a wait."""
+        self._is_set = True
+        self._wakeups.put(None)
+
+    def is_set(self) -> bool:
+        """Returns whether the stop was requested."""
+        return self._is_set
+
+    def wait(self, timeout_s: float) -> bool:
+        """Returns whether the stop was requested before the time had passed."""
+        if not self._is_set:
+            with suppress(Empty):
+                self._wakeups.get(timeout=timeout_s)
+        return self._is_set
+
+
 def up(
     context: typer.Context,
     peers: Peers = 3,
@@ -88,6 +115,7 @@ def up(
     from gaia_grpc.cli.local_room import room_host, turn_on_joining
     from gaia_grpc.cli.local_web import LocalPages
     from gaia_grpc.cli.workers.local import LocalGrader
+    from gaia_grpc.client.process.signals import on_stop_signals
 
     given = settings or []
     named = dict(parse_pairs("--set", given))
@@ -102,33 +130,29 @@ def up(
     cluster.metrics_port = metrics_port
     pages = None if no_web else LocalPages(data_dir, cluster.addresses, web_port, None, host)
     grader = None if no_grader else LocalGrader(data_dir, cluster.addresses)
-    stopping = threading.Event()
-    numbers = signal.SIGINT, signal.SIGTERM
-    before = {each: signal.signal(each, lambda *_: stopping.set()) for each in numbers}
-    code = 0
-    try:
-        cluster.claim()
-        print(f"starting {counted(len(cluster.peers), 'peer')} ...", flush=True)
-        if leader := _start(cluster, pages, stopping):
-            if grader is not None:
-                grader.start(cluster.authority.credentials if cluster.authority else None)
-            if warning := turn_on_joining(data_dir, cluster.addresses, named):
-                print(warning)
-            _print_started(cluster, leader, data_dir, pages, grader)
-            code = _watch_peers(cluster, grader, stopping, restart)
-        print("stopping ...", flush=True)
-    finally:
-        for companion in (grader, pages):
-            if companion is not None:
-                companion.stop()
-        cluster.stop()
-        for number, handler in before.items():
-            signal.signal(number, handler)
+    stopping, code = StopRequest(), 0
+    with on_stop_signals(stopping.set):
+        try:
+            cluster.claim()
+            print(f"starting {counted(len(cluster.peers), 'peer')} ...", flush=True)
+            if leader := _start(cluster, pages, stopping):
+                if grader is not None:
+                    grader.start(cluster.authority.credentials if cluster.authority else None)
+                if warning := turn_on_joining(data_dir, cluster.addresses, named):
+                    print(warning)
+                _print_started(cluster, leader, data_dir, pages, grader)
+                code = _watch_peers(cluster, grader, stopping, restart)
+            print("stopping ...", flush=True)
+        finally:
+            for companion in (grader, pages):
+                if companion is not None:
+                    companion.stop()
+            cluster.stop()
     print("stopped; the next `gaia up` continues with the same data", flush=True)
     return code
 
 
-def _start(cluster: LocalCluster, pages: LocalPages | None, stopping: threading.Event) -> str:
+def _start(cluster: LocalCluster, pages: LocalPages | None, stopping: StopRequest) -> str:
     """Starts peers and pages; returns the leader, or nothing if the user has stopped it."""
     cluster.start()
     if pages is not None and cluster.authority is None:
@@ -172,7 +196,7 @@ def _print_started(
 
 
 def _watch_peers(
-    cluster: LocalCluster, grader: LocalGrader | None, stopping: threading.Event, restart: bool
+    cluster: LocalCluster, grader: LocalGrader | None, stopping: StopRequest, restart: bool
 ) -> int:
     """Prints which peers end, until stopped. Returns 1 if all of them end by themselves."""
     from gaia_grpc.cli.local_cluster import last_line

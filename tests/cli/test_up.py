@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import http.client
+import itertools
 import json
 import os
 import random
 import re
 import signal
 import subprocess
+import sys
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import partial
@@ -18,7 +20,9 @@ import pytest
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.classroom.papers import TOPICS, write_papers
+from gaia_grpc.cli.up import StopRequest
 from gaia_grpc.client import Client
+from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.testing.process import PORT_RANGE
 from tests.support.forked_commands import gaia_program, start_python, start_usual_python
 from tests.support.patience import PATIENCE_S
@@ -71,7 +75,12 @@ class Running:
 
     def finish(self) -> int:
         """Reads the rest of the output; returns the exit code."""
-        rest, _ = self.process.communicate(timeout=PATIENCE_S)
+        try:
+            rest, _ = self.process.communicate(timeout=PATIENCE_S)
+        except subprocess.TimeoutExpired:
+            with self.process:  # or else its warnings would fail a later test
+                self.process.kill()
+            raise
         self.text += rest
         return self.process.returncode
 
@@ -145,6 +154,31 @@ def test_a_killed_peer_is_told_and_started_again_where_asked(tmp_path: Path) -> 
         os.kill(int(pid[1]), signal.SIGKILL)
         running.read_until("n2 ended (signal 9)")
         running.read_until("n2 started again, pid ")
+
+
+def test_a_signal_between_any_two_lines_of_a_wait_is_not_lost():
+    def wait_with_a_signal_at(place):
+        """Returns whether the wait had so many lines."""
+        stopping, lines = StopRequest(), itertools.count()
+
+        def trace(frame, event, argument):
+            if next(lines) == place:
+                signal.raise_signal(signal.SIGTERM)
+            return trace
+
+        before = sys.gettrace()
+        with on_stop_signals(stopping.set):
+            sys.settrace(trace)
+            try:
+                stopping.wait(0.001)
+            finally:
+                sys.settrace(before)
+        was_sent = next(lines) > place
+        assert stopping.is_set() == was_sent
+        assert not was_sent or stopping.wait(PATIENCE_S)
+        return was_sent
+
+    assert len(list(itertools.takewhile(wait_with_a_signal_at, itertools.count()))) > 3
 
 
 @pytest.mark.e2e
