@@ -15,6 +15,9 @@ Its limits:
   still sent.
 - **Wrong times**: the cluster places old metrics by their age. If the device's clock was set
   between two starts, they are off by the difference. Within one process this can't happen.
+
+A batch whose response was lost counts once. After over an hour offline, the counters call it
+rejected, though the cluster has it.
 """
 
 from __future__ import annotations

@@ -2,6 +2,15 @@
 
 Apply uses it, so what it reads is part of a feature level. It asks no table of Unicode, since those
 differ between versions of Python.
+
+If the correct answer is 0.75 m, and the set uses a decimal point:
+
+- `0.75`, `.750 m`, `0,75`, `3/4` and `¾ m` are correct.
+- `75`, `1 1/2`, `- 5`, `16 000`, `1,234.5`, `⅛`, `4.8e11`, `4,8·10¹¹` and `10^-3` are wrong.
+- `16,000` is UNCLEAR_NUMBER, since its comma could be a decimal or a thousands separator.
+- `0.75 km` and `0.75 M` are OTHER_UNIT.
+- `3/4` and `7.5e-1` are OTHER_FORM, if the question requires a decimal.
+- `3/0`, `x = 0.75` and an exponent beyond ±99 are NOT_A_NUMBER.
 """
 
 from __future__ import annotations

@@ -6,6 +6,8 @@ minute, but the detector would see a burst in it. Only a quiz that went badly sh
 Answers that are not correct are placed 35 s apart, going backwards from their timestamp. Correct
 ones are spread among them, so that the board shows the share of the whole quiz. If more than five
 answers and more than half of them are wrong, three wrong answers keep their timestamp.
+
+The new times can move the recorded start of a lesson.
 """
 
 from __future__ import annotations

@@ -1,4 +1,24 @@
 // Batches without an outcome: stores them, and sends them until the cluster has answered.
+//
+// To count each metric once, a browser client needs these rules besides those of
+// docs/apps/metrics-protocol.md. The first two replace its rules 1 and 3.
+//
+// - Choose a random `source_id` at each page load, with epoch 1. Tabs can't share a sequence: with
+//   a single source, the cluster would reject the first batch of an older tab.
+// - Take both times from `Date.now()`. `performance.now()` may stop while a device sleeps, so old
+//   errors would look new.
+// - Store each batch in IndexedDB. On `pagehide`, and when the page is hidden, also write
+//   unacknowledged batches to `localStorage`. A closing page may lose its last writes to IndexedDB.
+// - Never wait for storage, and keep sending if it fails. A frame may have no storage, and Safari
+//   loses its connection to storage in the background.
+// - Send the last batches by `fetch` with `keepalive`, in under 32 kB. All such requests of a page
+//   share 64 KiB, and `sendBeacon` can't send a pass.
+// - Drop a stored batch before the cluster forgets its source. The response to a page's last
+//   request is lost, so a later retry would be counted again.
+// - Store the holder, the middle part of the pass, with each batch. Send only the batches of the
+//   current holder, since students share devices.
+// - Keep a batch if the response has neither results nor the header `Gaia-Reason`. Such a response
+//   comes from a proxy, or from the login page of a guest network.
 
 import { type Batch, isExpired, keyOf } from "./batch.js";
 import { pauseAfter } from "./call.js";

@@ -3,6 +3,8 @@
 // A tag without a pass that replaces one with `data-pass` signs the student out. After one with
 // `data-pass-url`, that URL is asked again. The tag also works with `type="module"`, and before or
 // after a hash router.
+//
+// When a tag with a new pass is added, the page's listeners stay registered.
 
 import { addressAtLoad, keepPass, keptPass, takePass } from "./address.js";
 import { type App, connect, type Options } from "./app.js";

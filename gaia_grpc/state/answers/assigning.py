@@ -1,4 +1,7 @@
-"""AssignSet: homework, closed sets that are open for single students, and shown right answers."""
+"""AssignSet: homework, closed sets that are open for single students, and shown right answers.
+
+A reopened set includes its revealed questions, and meanwhile no student can read its right answers.
+"""
 
 from __future__ import annotations
 

@@ -8,6 +8,10 @@ A cluster in which no answer has a proposal has no grader: its teachers mark by 
 
 A payload holds only an id, and the record that it names must name the task in turn. So nobody gets
 a text by enqueueing a task with a guessed id.
+
+A `gaia.grade` that no worker claims is cancelled at its deadline. Once any stored answer has a
+proposal, it becomes a dead letter instead, which alerts the operators. One that produced no
+proposal adds a `gaia.regrade`. The `fair_key` of both stands for the classroom.
 """
 
 from __future__ import annotations

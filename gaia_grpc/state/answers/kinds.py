@@ -1,4 +1,8 @@
-"""The kinds of questions in a set: what each needs, and the exact marks of choices and numbers."""
+"""The kinds of questions in a set: what each needs, and the exact marks of choices and numbers.
+
+If a change of a question's unit or form makes an earlier answer invalid, that answer goes to the
+teacher. A free answer has the state RECEIVED.
+"""
 
 from __future__ import annotations
 

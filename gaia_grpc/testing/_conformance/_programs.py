@@ -1,4 +1,15 @@
-"""A program under test as a child process, and the rules that it can break."""
+"""A program under test as a child process, and the rules that it can break.
+
+The optional faults add these rules:
+
+- `patience`: on a slow line, the worker ends the large tasks within 240 s.
+- `errors`: in `error-texts`, each task fails with an error that contains its payload's first word.
+- `refusal`: in `refuse-result`, the worker calls `FailTask`.
+- `backlog`: in `freeze-busy`, the program works again within 12 s.
+- `token`: in `renew-token`, the program connects with TLS, and neither exits nor pauses for more
+  than 10 s.
+- `discovery`: in `single-address`, the program continues at another peer within 10 s.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 The text form is the binary one in base64. The package grpc-web uses it by default, and has streams
 only with it.
+
+Every error has the HTTP status 200 and a `grpc-status`. The package grpc-web has the reason of an
+RPC's error only in the details.
 """
 
 from __future__ import annotations
