@@ -1,6 +1,12 @@
 """Reads answers that people have marked, for `gaia worker evaluate` and `make fit-grader`.
 
 Two tables, `questions` and `answers`, or one with the columns of both.
+
+- `questions.csv`: question_id, question, references; optional rubric, spelling_counts, corpus,
+  module
+- `answers.csv`: question_id, answer, label
+
+A cell with several references or rubric points has one on each line, or a JSON list.
 """
 
 from __future__ import annotations

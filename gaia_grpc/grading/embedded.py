@@ -8,6 +8,9 @@ It understands nothing. It works in three steps:
 3. The rules of `doubts.py` withhold the verdict where likeness misleads.
 
 It never learns from its own marks. `make fit-grader` fits the weights of both models.
+
+An unsure proposal needs a probability of 80 %. For "wrong" it needs 87.5 %, until the teacher has
+marked 5 answers.
 """
 
 from __future__ import annotations

@@ -1,6 +1,8 @@
 """The prompt for a language model, and the check of its reply.
 
 A prompt has the question, a few marked answers and the answer: no id, and no tool.
+
+Control tokens in a text are sent as plain text.
 """
 
 from __future__ import annotations

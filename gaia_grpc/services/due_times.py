@@ -2,6 +2,13 @@
 
 cronsim follows Debian's cron when the clocks change. A fixed time of day that is skipped in spring
 runs at the end of the gap, and one that occurs twice in autumn runs the first time.
+
+An expression whose minute or hour begins with `*`, such as `*/15 * * * *`, keeps its rhythm through
+both changes, so it also runs in the repeated hour.
+
+As in cron, a step restarts in each hour, day or month, so `*/45 * * * *` runs at :00 and :45. If
+both day of month and day of week are given, either may match, unless one of them begins with `*`:
+`0 0 */2 * MON` runs only on Mondays with an odd date. The command and the Python SDK warn of both.
 """
 
 from __future__ import annotations

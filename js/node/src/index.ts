@@ -1,4 +1,7 @@
 // The public API. Whatever this file exports must keep working in later versions.
+//
+// The package loads as an ES module, by `require`, from a bundle, and in Vitest and Jest
+// (environment `node`).
 
 import { type AlertEvent, type AlertOptions, followAlerts } from "./alerts.js";
 import type { Handler } from "./attempt.js";

@@ -1,6 +1,8 @@
 """Warns when a flow has used most of one of its limits.
 
 Nothing is stored about a warning. It comes once, since only one run crosses the threshold.
+
+The threshold is 80 % of each limit. There is no warning for the limit of the output.
 """
 
 from __future__ import annotations

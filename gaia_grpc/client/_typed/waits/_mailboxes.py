@@ -1,4 +1,8 @@
-"""How far a run has read each mailbox. A replay reads the same messages again."""
+"""How far a run has read each mailbox. A replay reads the same messages again.
+
+Concurrent calls of `next` take turns, and each one's timeout starts with its turn. One that times
+out or is cancelled loses no message.
+"""
 
 from __future__ import annotations
 
