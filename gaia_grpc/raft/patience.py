@@ -7,6 +7,9 @@ minutes. A dead process is found by its broken connection (`peer_lost`), which t
 
 An election needs round trips and writes of unknown duration. So each failed one doubles the time
 for the next, until a leader has committed an entry: a majority that can commit can also elect.
+
+By default, the failure of the leader's machine or network is detected after 0.3 to 0.5 s. After a
+false alarm, that takes up to eight times as long.
 """
 
 from __future__ import annotations

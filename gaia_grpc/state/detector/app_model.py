@@ -14,6 +14,9 @@ its answers say nothing.
 
 The model uses only + - * / and comparisons on floats, with tables for exp and log. So every machine
 gets the same bits.
+
+The usual error rate is that of one app and classroom. It is kept until the student has not worked
+there for `lesson.retention`.
 """
 
 from __future__ import annotations

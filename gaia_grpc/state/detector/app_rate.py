@@ -12,6 +12,10 @@ no wrong answers, says nothing by their absence.
 
 A silent student's risk returns to the base rate. Once the last answer or hint is 5 minutes old, the
 risk counts as below every exit threshold, so the model's alert ends within `alert.exit_after`.
+
+The 5 minutes went badly if the student gave at least 5 answers, and errors plus hints were at least
+1.5 times the right answers. A base rate starts at 10 %, and stays between 1 % and 50 %. Above 8 %,
+an alert requires a higher risk.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 Only a worker can tell whether its code fits, so a held task is offered again after each delay. Its
 hold lasts until an attempt ends in another way.
+
+The first delay is 1 s, and each further one is twice as long, up to a minute.
 """
 
 from __future__ import annotations

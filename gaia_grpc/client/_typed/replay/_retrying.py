@@ -1,4 +1,8 @@
-"""`retrying`: a step that tries again by itself, before its task's function sees the error."""
+"""`retrying`: a step that tries again by itself, before its task's function sees the error.
+
+A crash or a stop of the worker may begin the count of tries anew. If a failed try has written
+output, the task is replayed without that, and readers get `restarted`.
+"""
 
 from __future__ import annotations
 
