@@ -7,11 +7,13 @@ MICROS: Final = 1_000_000
 MOST_TOKENS: Final = 1_000_000_000
 MOST_COST_MICROS: Final = 1_000_000 * MICROS
 MOST_LIMITS: Final = 1_000
+"""Beyond it, a limit that nobody has set and no worker uses is evicted."""
 MOST_PER_MINUTE: Final = 1_000_000_000
 MOST_RUNNING: Final = 1_000_000
 LONGEST_PAUSE_MS: Final = 3_600_000
 MOST_REASON_CHARACTERS: Final = 256
 MOST_HOLD_CHARACTERS: Final = 1_024
+"""A longer reason of a hold is cut."""
 MOST_BUDGETS: Final = 10_000
 MOST_PAID_TYPES: Final = 16
 """Task types that a budget tells from free ones. With so many, it takes every type for paid."""

@@ -29,6 +29,7 @@ WRONG_AN_ADDRESS: Final = 100
 WRONG_IN_ALL: Final = 600
 """Both are for a minute and one web process."""
 KEPT_ADDRESSES: Final = 10_000
+"""Beyond it, the address that has been inactive longest is forgotten."""
 MINUTE_S: Final = 60
 
 
