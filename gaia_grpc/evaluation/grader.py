@@ -1,4 +1,7 @@
-"""`make fit-grader`: fits the embedded grader's weights, and judges them on modules left out."""
+"""`make fit-grader`: fits the embedded grader's weights, and judges them on modules left out.
+
+The figures use the proposal that an answer has at the moment when the teacher marks it.
+"""
 
 from __future__ import annotations
 

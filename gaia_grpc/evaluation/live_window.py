@@ -2,6 +2,11 @@
 
 The weights come from the other apps. Base rates are learnt from the app's own outcomes, one student
 after the other, by the code that the peers run.
+
+The calibration error is the mean difference between the predicted risk and the share of students
+who struggled. Alerts per hour leave out those of patterns. The clock of the algebra excerpts counts
+only the steps that they contain, so their working time is understated. Nearly half of their samples
+are followed by struggle, so no alerts can be right at twice that rate.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""The lessons of one classroom, and to which of them a time belongs."""
+"""The lessons of one classroom, and to which of them a time belongs.
+
+Late metrics may lengthen a lesson. Those that fall into none create a new lesson, or lone work. Two
+existing lessons are never merged.
+"""
 
 from __future__ import annotations
 

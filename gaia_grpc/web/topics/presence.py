@@ -1,4 +1,10 @@
-"""The one rule by which grid, board and projector call a student in, offline or out."""
+"""The one rule by which grid, board and projector call a student in, offline or out.
+
+On the socket, `presence` of the topic `set` has these fields for each student of the roster:
+`state`, the `question_id` on the student's screen, the questions at which the student is `writing`,
+and `since_ms`. The state is `online` or `offline` if the student's page has reported its position.
+Otherwise it is `in` if a device has joined under the student's name, and `out` if none has.
+"""
 
 from __future__ import annotations
 
