@@ -1,4 +1,8 @@
-"""`gaia lms`: the one-time address with which an LMS registers itself, and those that have."""
+"""`gaia lms`: the one-time address with which an LMS registers itself, and those that have.
+
+`--same-people` is needed if a removed LMS has moved to another address, or if the classes came from
+an import or from an LMS that was configured by hand.
+"""
 
 from __future__ import annotations
 

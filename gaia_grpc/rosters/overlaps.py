@@ -1,4 +1,7 @@
-"""Finds the ids that the rosters of several schools name. Each is one person to the cluster."""
+"""Finds the ids that the rosters of several schools name. Each is one person to the cluster.
+
+`--same-people` applies to one run.
+"""
 
 from __future__ import annotations
 

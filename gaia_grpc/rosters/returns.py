@@ -1,6 +1,10 @@
 """Keeps those who have left from returning through an export that does not list all people.
 
 A disabled teacher often keeps her enrollments. Only her row in `users.csv` keeps her out.
+
+If `users.csv` is a delta, or is left out as unchanged or `absent`, a person without a row is added
+only if they are in another class already. This does not apply to the students in a delta of
+`enrollments.csv`, or to a school whose exports never have a `users.csv`.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 A secure cluster knows each token itself. An open one knows no people, so there are three tokens,
 for teachers, operators and apps, in a file that all web processes share. It also has the key of the
 passes.
+
+An existing secret file is never modified, so it may be read-only. The operators' token may also
+call the whole HTTP API.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 The proxy removes the prefix from the address and names it in `X-Forwarded-Prefix`. Any client may
 send that header, since it changes only the addresses in the answer to that client.
+
+A path has up to 8 segments.
 """
 
 from __future__ import annotations

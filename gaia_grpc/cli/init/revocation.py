@@ -1,4 +1,8 @@
-"""Ends the operators' tokens that were on lost disks. Those of people stay."""
+"""Ends the operators' tokens that were on lost disks. Those of people stay.
+
+After a change of the CA, these are the tokens of the machine's older operator.json, and those of
+machines that are no longer members.
+"""
 
 from __future__ import annotations
 

@@ -4,6 +4,10 @@ The pages and the grader read their token, certificate and names again while the
 credentials are copies that never change, so these files belong to the program's group instead.
 
 A program keeps the peer's user while it needs something that only this user may open.
+
+`gaia` reads /var/lib/gaia, with all data, the CA's key and operator.json. `gaia-web` reads
+pages.json, pages.key, client-secret, names.csv and /var/lib/gaia-web. `gaia-worker` reads
+grader.json, and `gaia-backup` the recovery key.
 """
 
 from __future__ import annotations

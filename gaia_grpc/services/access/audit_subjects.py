@@ -1,4 +1,7 @@
-"""Finds what a call is about: the target of its request, and the students in its answers."""
+"""Finds what a call is about: the target of its request, and the students in its answers.
+
+A read is logged once in 5 minutes for each student, access token, kind of call and peer.
+"""
 
 from __future__ import annotations
 

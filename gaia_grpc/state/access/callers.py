@@ -3,6 +3,9 @@
 It reads, watches and signals its own tasks and those that it follows. It cancels and depends on
 only its own. Every other task does not exist for it. Unlike a worker, it never adopts a task
 without an owner. Children belong to the owner of their flow, and are followed with it.
+
+A caller that is removed and added again is another owner. Its earlier idempotency keys add new
+tasks, unless it follows their type.
 """
 
 from __future__ import annotations

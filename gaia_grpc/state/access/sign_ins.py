@@ -1,4 +1,7 @@
-"""The principals of teachers' sign-ins, in the order in which their last tokens expire."""
+"""The principals of teachers' sign-ins, in the order in which their last tokens expire.
+
+Each sign-in removes up to 50 whose last token has expired.
+"""
 
 from __future__ import annotations
 

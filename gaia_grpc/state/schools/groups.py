@@ -2,6 +2,9 @@
 
 Only members of the roster have an entry. The entries of a classroom are replaced as a whole and
 never changed, so a snapshot needs no copies of them.
+
+A limited teacher can't end the lesson, move seats, type names or let students join by a code, nor
+reword or delete a question that another group has answered.
 """
 
 from __future__ import annotations

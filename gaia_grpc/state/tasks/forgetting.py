@@ -3,6 +3,9 @@
 The newest goes first. So a task is cancelled before its dependencies, and becomes no dead letter.
 A flow goes after its children, or one entry would have to release them all. But it is cancelled
 before them, or it would run a deleted child again.
+
+This also happens when a teacher removes the student from her own class. Another task that depends
+on an unfinished one fails. A worker stops a running handler within seconds.
 """
 
 from __future__ import annotations

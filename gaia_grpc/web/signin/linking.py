@@ -1,4 +1,9 @@
-"""The activity of a link, and the list from which a teacher picks one (Deep Linking 2.0)."""
+"""The activity of a link, and the list from which a teacher picks one (Deep Linking 2.0).
+
+A link names its activity in the custom parameter or the query parameter `activity`. One that names
+none opens the table's only activity, or GAIA's own questions if the table has none. The app name of
+those is `gaia`.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,9 @@
 """/lti/register/SECRET: an LMS registers itself (Dynamic Registration 1.0), once for each secret.
 
 Nothing is sent to any server before the cluster has confirmed the secret.
+
+The LMS's issuer must be on the server that serves its configuration. Any other LMS is configured by
+hand. A new address invalidates an unused one; the old registration stays valid until it is used.
 """
 
 from __future__ import annotations
