@@ -1,5 +1,5 @@
 # Traefik's static configuration for GAIA's client port. The route and the peers are in gaia.yml.
-# See docs/operators/load-balancers.md.
+# Copy both files to /etc/traefik/. See docs/operators/load-balancers.md.
 global:
   checkNewVersion: false
   sendAnonymousUsage: false

@@ -4,6 +4,11 @@ services/client_port.py and transport/options.py set the sizes of messages and t
 for the two ports. A call that a bound refuses had no effect; it gets UNAVAILABLE, unless it is too
 large. Many open calls lengthen garbage collections, which can start an election on a busy machine.
 `pytest -rP tests/http2/test_floods.py` prints the memory that each kind of flood takes.
+
+The peer logs `transport_limit` for connections, pings and memory. TLS uses Python's OpenSSL, which
+may reject weak keys that grpcio accepts.
+
+Stubs on this transport accept no `credentials` or `compression`, and their calls have no spans.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Checks for a bug that has stopped the peers, and for a repair that is not finished."""
+"""Checks for a bug that has stopped the peers, and for a repair that is not finished.
+
+Replaying the log of `--data-dir` takes as much memory as the peer, and a copy of the log in the
+temporary folder. Meanwhile the peer can't start.
+"""
 
 from __future__ import annotations
 

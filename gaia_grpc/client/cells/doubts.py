@@ -2,6 +2,10 @@
 
 Only that cell knows their repetition for what it is. So they go there again, also after the school
 has moved, until it returns their outcome or refuses them.
+
+Only the running client knows which these are. A change may be applied in both cells if the client
+exits first, or if it retries after the old cell's deduplication period: 15 minutes for a call, an
+hour for a batch.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 Each cell counts its tasks, sessions and alerts from 1. So after a move a bare id would mean another
 record, maybe of another school. The name is added to answers and taken out of requests: no peer
 sees it.
+
+An id without a cell refers to the school's current cell. A client without a school accepts only the
+part before the `@`.
 """
 
 from __future__ import annotations

@@ -2,6 +2,11 @@
 
 A peer with a full disk can't store a new term, so it may send no Raft message, and there may be no
 leader. Peers therefore ask each other directly, but only while writes make no progress.
+
+While no majority can store, writes fail with STORAGE_FULL. No claim, session or lock expires, but
+`locks.hold` can't know that, and reports its lock as lost after the lease. A peer that has no room
+for its own snapshot still accepts writes, and its log grows; under a quota, each retry briefly
+fills it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Shortens the embedded log after a snapshot, but not for followers that still need it."""
+"""Shortens the embedded log after a snapshot, but not for followers that still need it.
+
+A restart reads one snapshot, and a log of up to about 64 MiB or half the snapshot's size, whichever
+is larger.
+"""
 
 from __future__ import annotations
 

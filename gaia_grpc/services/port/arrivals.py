@@ -12,6 +12,15 @@ for callers that have left. So:
 * once calls expire in a lane, it refuses those with a similar deadline that have little time left.
 
 So a burst or a stall refuses nothing, as long as all calls can begin in time.
+
+For 5 s after a call has expired, a lane refuses those that came with up to three times as much
+time, and have less than 70 % of it and 3.5 s left. In a lasting surge, it then refuses any with
+under 1 s left. Neither concerns the only call of a connection while another one floods the peer.
+
+In a lasting flood, a grpcio port gives each connection the status OVERLOADED about once a second.
+Its other refused calls get a bare CANCELLED, which costs half as much.
+
+Clients whose calls a proxy puts on one connection share one turn.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 It narrows the call's `Sight`, which the tables obey. The schools of a cell share workers, locks
 and operational alerts, and may read each other's tasks.
+
+Metrics for another school's classroom are refused with NOT_YOUR_CLASS.
 """
 
 from __future__ import annotations

@@ -6,6 +6,10 @@ not requeue a task that has failed again since.
 
 A dry run selects and skips tasks by the same functions. Its token also holds the tasks that it
 would have changed and that later tasks depend on.
+
+Without `include_children`, a cancel skips the children of an unfinished flow. A requeue skips those
+whose flow has continued or completed without them. A deletion skips those of a flow that is not
+completed, which would run them again.
 """
 
 from __future__ import annotations

@@ -2,6 +2,13 @@
 
 A busy queue evicts millions of tasks within one retention. So a key is a few bytes in a bucket, as
 a hash, and no object. The keys count towards task.max_mib.
+
+The same key and content return the task's id and last state, with `existing`. Other content fails
+with IDEMPOTENCY_KEY_REUSED. At least 45,000 keys fit at a bound of 16 MiB, and 500,000 at 64 MiB.
+The children of flows leave no key.
+
+No deletion removes a key. An enqueue with it still returns the old id, and that call's stored
+response has the key itself for request.retention.
 """
 
 from __future__ import annotations

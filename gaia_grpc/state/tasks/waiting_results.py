@@ -3,6 +3,10 @@
 The claim ends, because the tasks that make room may need its slot, its limit and its money. The
 task is delayed instead, and each new try of the worker renews the delay. So the task runs again
 only if its worker is gone. That takes a new token, which makes the waiting result stale.
+
+While a `Worker` keeps a result, it claims only its other types. One that takes all types keeps
+about 64 results. Beyond that, and without `wait_for_room`, the attempt fails with the error type
+`QueueFull`, and the task is retried.
 """
 
 from __future__ import annotations

@@ -4,6 +4,8 @@ Fields on the socket:
 
 - `arrivals`: has, for operators, `apps`, with `count` and `last_ms` of each outcome at this
   process's HTTP endpoints; `since_ms`.
+
+It counts for up to 200 apps.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Reads the file of --engine-credentials."""
+"""Reads the file of --engine-credentials.
+
+It is a NATS `.creds` file, or has `USER:PASSWORD` or a token.
+"""
 
 from __future__ import annotations
 

@@ -6,6 +6,9 @@ JetStream would do that too, but it lives on one server and needs a failover of 
 
 Servers that lost the end of a stream give the same positions to new entries. So the follower goes
 on only after it has found its last entry in its place.
+
+If another program writes to the cell's subject, all peers skip its messages, and log
+`foreign_entry_skipped`.
 """
 
 from __future__ import annotations

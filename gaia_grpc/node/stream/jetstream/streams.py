@@ -1,6 +1,11 @@
 """The two streams of a cell: its log, and the bucket of its snapshots.
 
 Each restore makes a new generation of both. The newest log is in force.
+
+A cell's NATS account needs 2 streams, and 2 more for each restore until the old ones are deleted.
+Each copy needs storage for the log between two snapshots (64 MiB), two snapshots, and 16 MiB for an
+erasure. Each peer has one connection with 4 subscriptions, and so has `gaia restore`. A
+`max_payload` of 64 KB suffices, since a large call is sent in chunks.
 """
 
 from __future__ import annotations
