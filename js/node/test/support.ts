@@ -7,7 +7,13 @@ import http2 from "node:http2";
 import net, { type AddressInfo, type Server } from "node:net";
 import type { TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ConnectRouter, createClient, type HandlerContext } from "@connectrpc/connect";
+import {
+  type Code,
+  ConnectError,
+  type ConnectRouter,
+  createClient,
+  type HandlerContext,
+} from "@connectrpc/connect";
 import { connectNodeAdapter, createGrpcTransport } from "@connectrpc/connect-node";
 import { connect, type Job, type ServeOptions } from "gaia-node";
 import { SessionService } from "./gen/gaia/session/v1/session_pb.js";
@@ -105,6 +111,16 @@ export async function listen(test: TestContext, server: Server): Promise<string>
 /** Starts a peer that has only these routes. */
 export function startFake(test: TestContext, routes: (router: ConnectRouter) => unknown) {
   return listen(test, http2.createServer(connectNodeAdapter({ routes })));
+}
+
+/** Returns an error as a peer sends it. Without a reason, a client takes it for a proxy's. */
+export function refusal(code: Code, reason = "REFUSED"): ConnectError {
+  return new ConnectError("refused", code, { "gaia-reason": reason });
+}
+
+/** Imports a module that the package does not export. */
+export function internal(name: string) {
+  return import(`${process.cwd()}/node_modules/gaia-node/dist/${name}.js`);
 }
 
 /** Starts a TCP relay. While it is frozen, it still accepts connections, as a frozen peer does. */
