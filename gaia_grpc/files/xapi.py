@@ -13,11 +13,6 @@ In a score, `raw`, `min` and `max` take precedence over `scaled`. A duration fro
 
 An answer gives no metric if it has neither `success` nor a score, or a `max` of 0. Nor does a blank
 one: it has no points and an empty `response`, with `completion` false or Moodle's empty answer.
-
-For `gaia replay`, a file may contain a JSON array, JSON lines, the response to a query, or the
-records of Learning Locker. The app is `context.platform`, or else `xapi`. Unlike the door, the
-command skips voided statements, and prefixes every account whose name has several home pages, as in
-`oak.example:17`.
 """
 
 from __future__ import annotations

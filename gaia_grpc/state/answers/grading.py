@@ -4,14 +4,14 @@
 about the open answers to a question, when there is something new to learn from or to catch up on.
 
 A cluster in which no answer has a proposal has no grader: its teachers mark by hand. There a
-`gaia.grade` ends quietly, and no `gaia.regrade` is added to wait for ever.
+`gaia.grade` is cancelled at its deadline, and no `gaia.regrade` is added to wait for ever.
 
 A payload holds only an id, and the record that it names must name the task in turn. So nobody gets
 a text by enqueueing a task with a guessed id.
 
-A `gaia.grade` that no worker claims is cancelled at its deadline. Once any stored answer has a
-proposal, it becomes a dead letter instead, which alerts the operators. One that produced no
-proposal adds a `gaia.regrade`. The `fair_key` of both stands for the classroom.
+In a cluster with a grader, a `gaia.grade` that no worker claims until its deadline becomes a dead
+letter, which alerts the operators. One that produced no proposal adds a `gaia.regrade`. The
+`fair_key` of both types stands for the classroom.
 """
 
 from __future__ import annotations

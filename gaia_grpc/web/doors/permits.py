@@ -2,8 +2,8 @@
 
 So a new call or field is closed to students until it is listed here.
 
-With a pass, the headers `Gaia-School` and `Gaia-Client` are ignored too, and so are omissions that
-are older than `MAX_AGE_MS`. `Connect-Timeout-Ms` can only shorten the default timeout.
+With a pass, the headers `Gaia-School` and `Gaia-Client` are ignored, and so are omissions that are
+older than `MAX_AGE_MS`. `Connect-Timeout-Ms` can only shorten the default timeout.
 """
 
 from __future__ import annotations
