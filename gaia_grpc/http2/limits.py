@@ -5,10 +5,7 @@ for the two ports. A call that a bound refuses had no effect; it gets UNAVAILABL
 large. Many open calls lengthen garbage collections, which can start an election on a busy machine.
 `pytest -rP tests/http2/test_floods.py` prints the memory that each kind of flood takes.
 
-The peer logs `transport_limit` for connections, pings and memory. TLS uses Python's OpenSSL, which
-may reject weak keys that grpcio accepts.
-
-Stubs on this transport accept no `credentials` or `compression`, and their calls have no spans.
+The peer logs `transport_limit` for connections, pings and memory.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 That works on buffers in memory. asyncio's own TLS takes 256 kB for each connection, and shakes all
 hands at once.
+
+The transport nghttp2 uses Python's OpenSSL, which may reject weak keys that grpcio accepts.
 """
 
 from __future__ import annotations

@@ -4,8 +4,9 @@ The newest goes first. So a task is cancelled before its dependencies, and becom
 A flow goes after its children, or one entry would have to release them all. But it is cancelled
 before them, or it would run a deleted child again.
 
-This also happens when a teacher removes the student from her own class. Another task that depends
-on an unfinished one fails. A worker stops a running handler within seconds.
+A teacher who removes a student from her own class deletes that student too. Any other task that
+depends on one of the student's unfinished tasks fails. A worker stops a running handler within
+seconds.
 """
 
 from __future__ import annotations

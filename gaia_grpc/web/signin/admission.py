@@ -3,8 +3,6 @@
 A manager who is not enrolled joins the roster by pressing "Open the board", until another teacher
 opens a link, or the manager opens another course's board. Anyone without a role in the course is
 refused.
-
-After a launch from an LMS, the students' page stores only the times of the marks that it has shown.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ Fields on the socket:
 - `arrivals`: has, for operators, `apps`, with `count` and `last_ms` of each outcome at this
   process's HTTP endpoints; `since_ms`.
 
-It counts for up to 200 apps.
+At most 200 apps are counted.
 """
 
 from __future__ import annotations
