@@ -172,3 +172,14 @@ def test_a_second_failover_has_its_own_events_and_short_silences_do_not_add_up()
         found = [(each["kind"], each["node_id"], each.get("gap_ms")) for each in watch.events]
         assert found == [("leader", leader, gap_ms), ("lost", lost, None), ("back", lost, None)]
         watch.events.clear()
+
+
+def test_a_new_step_has_nothing_of_the_last_one() -> None:
+    used, new = Watch(), Watch()
+    for second in range(STEP_MS // 1_000):
+        leader = "n1" if second % 2 else "n2"
+        used.look(peer(leader, leader, 100 * second), answers=(900.0,), waiting=7)
+    new.at_ms = used.at_ms
+    for watch in (used, new):
+        watch.look(peer("n2", "n2", 1_400), waiting=3)
+    assert list(used.steps.items())[1:] == list(new.steps.items())

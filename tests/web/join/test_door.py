@@ -5,6 +5,7 @@ import json
 from contextlib import asynccontextmanager
 from functools import partial
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import httpx
 import pytest
@@ -12,7 +13,7 @@ import uvicorn
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.errors import UnavailableError
+from gaia_grpc.errors import FailedPreconditionError, NotFoundError, UnavailableError
 from gaia_grpc.web.access import Tokens
 from gaia_grpc.web.app import create_app
 from gaia_grpc.web.config import WebConfig
@@ -320,3 +321,27 @@ def test_a_web_process_that_knows_no_holds_opens_only_the_other_passes():
         text = seal.close(content)
         assert seal.open(text) == content
         assert passes.unlock(old, text.rpartition(".")[2], "holder") == fields
+
+
+@pytest.mark.parametrize("order", [1, -1])
+async def test_a_code_is_known_as_wrong_only_if_every_cell_has_said_so(door, monkeypatch, order):
+    unknown, off = NotFoundError("no code"), FailedPreconditionError("codes are off")
+    asked = AsyncMock()
+    monkeypatch.setattr(joining.JoinDoor, "_ask_cells", asked)
+
+    async def reason(code, *failures):
+        asked.return_value = list(failures[::order])
+        door.clock.now_s += joining.SHARED_S
+        return await Device(door.http).post("/join/names", code=code)
+
+    for _ in range(2):
+        assert await reason("AAAAAAAA", unknown, UnavailableError("down")) == "NO_QUORUM"
+    assert await reason("AAAAAAAA", unknown, off) == "NO_SUCH_CODE"
+    assert (await reason("AAAAAAAA", off), asked.await_count) == ("NO_SUCH_CODE", 3)
+    assert await reason("BBBBBBBB", off) == "JOIN_CODES_OFF"
+
+
+async def test_a_body_must_be_an_object_with_only_texts(door):
+    bodies = ([], {}, {"code": 7}, {"code": "AAAAAAAA", "earlier": 7})
+    found = [await door.http.post("/join/names", json=each) for each in bodies]
+    assert [each.headers["gaia-reason"] for each in found] == ["INVALID_ARGUMENT"] * 4

@@ -200,3 +200,12 @@ def test_a_student_has_few_tabs_and_none_of_an_earlier_hold():
     assert len(student.tabs) == KEPT_TABS
     student.hear(Told(tab="next"), "new", 0)
     assert list(student.tabs) == ["next"]
+
+
+def test_the_end_of_a_hold_has_the_place_of_a_tab_without_one_reported_again():
+    student = Student()
+    student.hear(Told("a", tab="by a code"), "key", 0)
+    student.hear(Told("b", tab="from an LMS"), "", 0)
+    place = student.reported = student.news()
+    student.end_hold("key")
+    assert (student.news(), place.question_id) == (place, "b")
