@@ -146,13 +146,12 @@ describe("a call", { concurrency: true }, () => {
     await assert.rejects(task.result(), /was cancelled: .*the lesson is over/);
   });
 
-  it("ends with the reason of its signal, before it reaches a peer", async (test) => {
-    // The fake has no routes, so a call that ignored its signal would fail in another way.
-    const client = connect({ cluster: await startFake(test, () => {}), log() {} });
+  it("ends with the reason of its signal, before it reaches a peer", async () => {
+    // The peer would refuse this task and this cursor.
+    const [task, after] = [gaia.task("t-999999999999"), "1@other"];
     const options = { signal: AbortSignal.abort(new Error("gone")) };
-    const task = client.task("t-1");
-    await assert.rejects(client.find("idle", "key", options), /gone/);
-    await assert.rejects(client.alerts(options).next(), /gone/);
+    await assert.rejects(gaia.find("idle", "key", options), /gone/);
+    await assert.rejects(gaia.alerts({ ...options, after }).next(), /gone/);
     await assert.rejects(task.status(options), /gone/);
     await assert.rejects(task.resultBytes(options), /gone/);
     await assert.rejects(task.output(options).next(), /gone/);
