@@ -7,6 +7,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from typing import Final
 
+from gaia_grpc.common.timeouts import expire_now
 from gaia_grpc.errors import OverloadedError
 from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.port.deadlines import Context, wait_timeout_s
@@ -48,5 +49,4 @@ class LongPolls:
         """Answers the calls that wait, because the peer stops."""
         self.is_stopped = True
         for timeout in self._waits:
-            if not timeout.expired():
-                timeout.reschedule(0)
+            expire_now(timeout)

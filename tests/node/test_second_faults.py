@@ -11,6 +11,7 @@ from unittest.mock import Mock
 import pytest
 from structlog.testing import capture_logs
 
+from gaia_grpc.errors import OutcomeUnknownError
 from gaia_grpc.node import resources
 from gaia_grpc.node.handover import AutomaticHandover
 from gaia_grpc.node.loop import real_time
@@ -186,3 +187,18 @@ async def test_a_leader_that_is_elected_again_counts_as_a_change():
         router.leader_changed(leader, term)
         counts.append(router.leaders)
     assert counts == [1, 1, 1, 1, 2]
+
+
+@pytest.mark.parametrize("turns", range(5))
+async def test_a_forwarded_call_is_given_up_however_soon_the_leader_is_reported_again(turns):
+    """A new leader reports its role at the election, and again when its log time starts."""
+    transport = Mock(forward=lambda *_: asyncio.Event().wait())
+    router = Router(Mock(), transport, Mock(), "status", Mock())
+    call = asyncio.create_task(router.change_there("n2", Mock(), LIMIT_S))
+    await asyncio.sleep(0)
+    router.leader_changed("n1", 2)
+    for _ in range(turns):
+        await asyncio.sleep(0)
+    router.leader_changed("n1", 2)
+    with pytest.raises(OutcomeUnknownError, match="the leader changed"):
+        await call

@@ -1,11 +1,13 @@
 """Two open attempts of one waiting request, and a worker whose claim has not reached it."""
 
 import asyncio
+from unittest.mock import Mock
 
 import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client, Worker
+from gaia_grpc.errors import DrainingError
 from gaia_grpc.services import waits
 from tests.services.test_locks import WAIT, acquire, get, release, take
 from tests.services.test_tasks import claim, enqueue
@@ -117,3 +119,17 @@ async def test_a_worker_releases_only_the_claim_that_it_does_not_know(peer):
             finish.set()
     assert tasks == [(task_pb2.TASK_STATE_CLAIMED, 0), (task_pb2.TASK_STATE_PENDING, 0)]
     assert worker.counters.claimed == 1
+
+
+@pytest.mark.parametrize("turns", range(5))
+async def test_a_wait_ends_however_soon_the_close_follows_the_stop(turns):
+    log = Mock(wait_topic=lambda *_, **__: asyncio.Event().wait())
+    calls = waits.Waits(Mock(log=log, **{"consensus.default_timeout_ms": 5_000}), Mock())
+    waiting = asyncio.create_task(calls._topic_changed("topic", 0, 60))
+    await asyncio.sleep(0)
+    calls.stop()
+    for _ in range(turns):
+        await asyncio.sleep(0)
+    await calls.close()
+    with pytest.raises(DrainingError):
+        await waiting
