@@ -1,4 +1,4 @@
-"""How the conformance test judges a result that is too large, with stand-ins for the cluster."""
+"""How the conformance test judges large payloads and results, with stand-ins for the cluster."""
 
 from types import SimpleNamespace
 
@@ -7,7 +7,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.testing._conformance._programs import Program
 from gaia_grpc.testing._conformance._run import Course
-from gaia_grpc.testing._conformance._work import FITTING, OVERSIZED, SPACED, Work
+from gaia_grpc.testing._conformance._work import FITTING, LARGE, OVERSIZED, SPACED, Work
 
 FAILS, DROPS = ("FAILED", "ATTEMPT_FAILED"), ("FAILED", "CLAIM_EXPIRED")
 TRIMS, ECHOES = ("COMPLETED", "COMPLETED"), ("COMPLETED", "COMPLETED", "echo")
@@ -71,3 +71,16 @@ def test_a_worker_is_tested_only_if_it_sends_a_result_that_just_fits(tmp_path, e
     Course._refuse_results(SimpleNamespace(_work=work, _wait=work.wait))
     work.check_tasks(worker)
     assert (worker.broken, list(worker.untested)) == ({}, [] if is_tested else ["refuse-result"])
+
+
+@pytest.mark.parametrize(
+    ("end", "rules"),
+    [(FAILS, []), (DROPS, ["patience"]), (("FAILED", "SESSION_LOST"), ["patience"])],
+)
+def test_a_large_task_counts_only_if_its_worker_has_ended_it(tmp_path, end, rules):
+    worker = Program("worker", "true", "worker-1", tmp_path)
+    work = ScriptedWork(worker, {LARGE: end})
+    work.enqueue(LARGE)
+    work.wait(lambda: False)
+    work.check_tasks(worker)
+    assert list(worker.broken) == rules
