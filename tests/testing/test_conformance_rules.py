@@ -75,7 +75,12 @@ def test_a_worker_is_tested_only_if_it_sends_a_result_that_just_fits(tmp_path, e
 
 @pytest.mark.parametrize(
     ("end", "rules"),
-    [(FAILS, []), (DROPS, ["patience"]), (("FAILED", "SESSION_LOST"), ["patience"])],
+    [
+        (FAILS, []),
+        (DROPS, ["patience"]),
+        (("FAILED", "SESSION_LOST"), ["patience"]),
+        (TRIMS, ["result"]),
+    ],
 )
 def test_a_large_task_counts_only_if_its_worker_has_ended_it(tmp_path, end, rules):
     worker = Program("worker", "true", "worker-1", tmp_path)
