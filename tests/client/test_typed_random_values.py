@@ -59,6 +59,8 @@ def cases(draw, leaves, has_unions, depth=3):
     forms = [*FORMS, *["model"] * 3, *["union"] * 3 * has_unions]
     if not depth or (form := draw(st.sampled_from(forms))) == "leaf":
         return draw(st.sampled_from(leaves))
+    if form == "union":  # `Any` at any depth means plain JSON for the other member's values too
+        leaves = [each for each in leaves if each[0] is not Any]
     hint, values = draw(inner := cases(leaves, has_unions, depth - 1))
     name = f"Class{next(NUMBERS)}"
     match form:
@@ -71,8 +73,6 @@ def cases(draw, leaves, has_unions, depth=3):
             return dict[key, hint], st.dictionaries(keys, values, min_size=2, max_size=3)
         case "union":
             other, other_values = draw(inner)
-            if Any in (hint, other):  # then the union means plain JSON
-                return hint, values
             return hint | other, other_values | values
         case "root":
             return RootModel[hint], values.map(RootModel[hint].model_construct)
