@@ -146,10 +146,10 @@ async def test_slow_commands_of_new_work_fill_the_backlog_until_they_end(peer, d
         call = run_batch(peer, *requests)
     else:
         call = peer.tasks.BatchEnqueueTasks(tasks(count), **TIMED)
-    await eventually(lambda: peer.port.calls.backlog.is_full)
+    await eventually(lambda: peer.port.calls.arrivals.backlog.is_full)
     disk.set()
     await call
-    await eventually(lambda: not peer.port.calls.backlog._begun)
+    await eventually(lambda: not peer.port.calls.arrivals.backlog._begun)
 
 
 @pytest.mark.parametrize("is_late", [False, True])
@@ -229,7 +229,7 @@ async def test_slow_plain_writes_hold_back_further_calls_but_no_probe(peer, disk
 async def test_slow_new_work_holds_back_no_other_call(peer, disk):
     large = task_pb2.EnqueueTaskRequest(task_type="grade", payload=bytes(20_000))
     calls = [peer.tasks.EnqueueTask(large, **TIMED) for _ in range(backlog.MIN_ITEMS)]
-    await eventually(lambda: peer.port.calls.backlog.is_full)
+    await eventually(lambda: peer.port.calls.arrivals.backlog.is_full)
     assert await stored(peer) == []
     disk.set()
     await asyncio.gather(*calls)
@@ -308,3 +308,40 @@ async def test_a_request_beyond_the_limit_of_grpc_names_the_limits_of_the_peer(s
     async with serve(max_message_size_bytes=2 << 20) as peer, streaming(peer) as client:
         with pytest.raises(InvalidArgumentError, match="a payload or a result may have 1 MiB"):
             await client.tasks.enqueue("grade", bytes(5 << 20))
+
+
+async def send_work(peer, way, kind, name, count):
+    """Sends so many tasks, or batches of metrics."""
+    metrics = metrics_pb2.PublishMetricsRequest(batches=[BATCH] * count)
+    for number, batch in enumerate(metrics.batches):
+        batch.source_id = batch.student_id = f"{name}{number}"
+    calls = [enqueue(f"{name}{each}") for each in range(count)] if kind == "tasks" else [metrics]
+    if way == "stream":
+        await exchange(await raw_stream(peer), *calls)
+    elif way == "batch":
+        await run_batch(peer, *calls)
+    elif kind == "tasks":
+        await peer.tasks.BatchEnqueueTasks(tasks(count), **TIMED)
+    else:
+        await peer.metrics.PublishMetrics(metrics, **TIMED)
+
+
+@pytest.mark.parametrize("flood_way", ["plain", "stream"])
+@pytest.mark.parametrize("way", ["plain", "stream", "batch"])
+@pytest.mark.parametrize(("flood", "other"), [("metrics", "tasks"), ("tasks", "metrics")])
+async def test_slow_metrics_hold_back_only_metrics_and_slow_tasks_only_tasks(
+    peer, disk, flood, other, way, flood_way
+):
+    """Metrics wait in a queue of their own, so their age says nothing about an enqueue's time."""
+    port = peer.port.calls.arrivals
+    backlogs = {"tasks": port.backlog, "metrics": port.metric_backlog}
+    calls = [asyncio.create_task(send_work(peer, flood_way, flood, "a", backlog.MIN_ITEMS))]
+    await eventually(lambda: backlogs[flood].is_full)
+    calls.append(asyncio.create_task(send_work(peer, way, other, "b", 1)))
+    await eventually(lambda: backlogs[other]._items == 1)
+    assert not waiting(peer)
+    calls.append(asyncio.create_task(send_work(peer, way, flood, "c", 1)))
+    await eventually(lambda: waiting(peer))
+    disk.set()
+    await asyncio.gather(*calls)
+    assert not any(each._begun for each in backlogs.values())

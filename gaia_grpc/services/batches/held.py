@@ -40,6 +40,11 @@ def is_new_work(call: SmallCall | batch_pb2.BatchedCall) -> bool:
         return False  # its handler reports that
 
 
+def lane_of(call: SmallCall | batch_pb2.BatchedCall) -> str:
+    """Returns the lane of a call that must wait; a claim waits behind the new tasks."""
+    return PUBLISH_METRICS if call.method == PUBLISH_METRICS else ENQUEUE_TASK
+
+
 def must_wait(calls: Iterable[SmallCall | batch_pb2.BatchedCall], claims: bool) -> Iterator[bool]:
     """Says it of each call of a message. With `claims`, no claim passes a task that it may want."""
     has_enqueued = False
@@ -51,7 +56,7 @@ def must_wait(calls: Iterable[SmallCall | batch_pb2.BatchedCall], claims: bool) 
 class HeldWork:
     """Refuses all its calls if one is late, so that their retries can keep their order."""
 
-    def __init__(self, arrivals: Arrivals, stream: CallContext, lane: str = ENQUEUE_TASK) -> None:
+    def __init__(self, arrivals: Arrivals, stream: CallContext, lane: str) -> None:
         self.arrivals, self.stream, self._lane = arrivals, stream, lane
         self.runs: dict[_Run, None] = {}
         self._refuses_until_s = -math.inf
@@ -107,7 +112,8 @@ class HeldWork:
 async def has_turn(arrivals: Arrivals, batch: CallContext, calls: list[SmallCall]) -> bool:
     """Waits for the turn of a batch's new work. Returns False if that is refused."""
     turn: asyncio.Queue[bool] = asyncio.Queue()
-    with closing(HeldWork(arrivals, batch)) as held:
+    lane = ENQUEUE_TASK if ENQUEUE_TASK in map(lane_of, calls) else PUBLISH_METRICS
+    with closing(HeldWork(arrivals, batch, lane)) as held:
         start, refuse = (lambda _: turn.put_nowait(True)), (lambda _: turn.put_nowait(False))
         held.add(calls, start, refuse, BATCH_WEIGHT)
         return await turn.get()

@@ -3,9 +3,11 @@
 In one queue for all, a flood makes every call wait until its deadline, and the peer then works only
 for callers that have left. So:
 
-* probes, heartbeats, `GetStatus`, new work and all other calls each have a lane, and take turns;
+* probes, heartbeats, `GetStatus`, new tasks, new metrics and all other calls each have a lane, and
+  take turns;
 * within a lane, connections take turns, and the calls of each keep their order;
-* new work also waits while its backlog is full, which keeps the log quick for other writes;
+* new work also waits while its backlog is full, which keeps the log quick for other writes. Metrics
+  wait long in a queue of their own, so with one backlog their age would shut out all new tasks;
 * the lane of all other calls has a backlog too, of the commands that they have begun;
 * so have the other calls of streams that need a task each, which leaves time to read the streams:
   a call's timeout begins only when it is read;
@@ -36,7 +38,7 @@ import structlog
 
 from gaia_grpc.errors import OverloadedError
 from gaia_grpc.http2.types import Arrival
-from gaia_grpc.services.port.backlog import NEW_WORK, Backlog
+from gaia_grpc.services.port.backlog import NEW_WORK, PUBLISH_METRICS, Backlog
 from gaia_grpc.services.port.error_table import error_trailers, row_of, to_wire
 
 VITAL = (
@@ -135,11 +137,13 @@ class Arrivals:
 
     def __init__(self, load: Callable[[], float]) -> None:
         self.backlog, self.streamed_backlog = Backlog(load), Backlog(load)
-        self.write_backlog = Backlog(load)
-        """Has the commands of plain calls and batches that are no new work."""
+        self.metric_backlog, self.write_backlog = Backlog(load), Backlog(load)
+        """The second has the commands of plain calls and batches that are no new work."""
         self.refused = 0
-        self._new_work, self._others = _Lane(self.backlog), _Lane(self.write_backlog)
-        self._lanes = {each: _Lane() for each in VITAL} | dict.fromkeys(NEW_WORK, self._new_work)
+        self._tasks, self._metrics = _Lane(self.backlog), _Lane(self.metric_backlog)
+        self._others = _Lane(self.write_backlog)
+        self._lanes = {each: _Lane() for each in VITAL} | dict.fromkeys(NEW_WORK, self._tasks)
+        self._lanes[PUBLISH_METRICS] = self._metrics
         self._lanes[STREAMED] = _Lane(self.streamed_backlog)
         self._all_lanes = (*dict.fromkeys(self._lanes.values()), self._others)
         self._weight = self._starting = self._arrived = 0
@@ -153,9 +157,14 @@ class Arrivals:
         lane = self._lanes[method]
         return bool(lane.queues) or lane.is_stopped
 
+    def backlog_of(self, method: str) -> Backlog:
+        """Returns the backlog in which the new work of a method counts."""
+        return self.metric_backlog if method == PUBLISH_METRICS else self.backlog
+
     @property
     def refuses_new_work(self) -> bool:
-        return time.monotonic() < self._new_work.behind_until_s
+        now_s = time.monotonic()
+        return now_s < self._tasks.behind_until_s or now_s < self._metrics.behind_until_s
 
     def admits(self, method: str) -> bool:
         """See `Intake`."""
@@ -264,7 +273,8 @@ class Arrivals:
     def _is_late(self, lane: _Lane, waiting: _Waiting, now_s: float) -> bool:
         left_s, given_s = waiting.ends_s - now_s, waiting.given_s
         is_behind = now_s < lane.behind_until_s and not waiting.is_spared
-        margin_s = needed_s = self.backlog.needed_s if lane is self._new_work else 0.0
+        backlog = lane.backlog if lane is self._tasks or lane is self._metrics else None
+        margin_s = needed_s = 0.0 if backlog is None else backlog.needed_s
         if is_behind and given_s <= SIMILAR * lane.missed_s:
             margin_s = max(margin_s, min(MARGIN_SHARE * given_s, MAX_MARGIN_S))
         if left_s <= max(margin_s, EXPIRING_S):
