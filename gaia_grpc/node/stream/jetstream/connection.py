@@ -4,7 +4,7 @@ nats-py can reconnect by itself. But it stays with a server that answers pings w
 from the others, and it first waits until a paused server has taken all that was sent.
 
 A NATS leader that is lost without SIGTERM pauses writes for several seconds, because JetStream's
-election times are fixed. `GAIA_LONG=1 pytest -rP tests/chaos/test_chaos.py -k jetstream` prints the
+election times are fixed. In `make long`, the JetStream tests of tests/chaos/test_chaos.py print the
 pause of each fault. A peer logs `engine_lost` or `waiting_for_engine` while fewer than two servers
 respond.
 """
