@@ -76,7 +76,9 @@ class Dialogs:
                 is_excused = self._may_forget() and set(expected) < set(state)
                 world.expect(is_excused, f"the state is {state}, not {expected}")
         if self._draw.random() < 0.4:
+            world.progress.end(PROGRESS, "dialog")  # in a long run, this pause exceeds the limit
             await world.think(self._draw, 2 * IDLE_S)
+            world.progress.begin(PROGRESS, "dialog")
             ids.append(await self._ask(client, question))
             counts["repeated questions"] += 1
         for other in sorted(set(ids) - {ids[0]}):
