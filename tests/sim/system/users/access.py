@@ -9,6 +9,7 @@ from gaia.access.v1 import access_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.common.credentials import make_token
+from gaia_grpc.services.access.guard import LOOK_TIMEOUT_S
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.security import credentials_file
 from tests.sim.system.users.raw import TRANSIENT, RawClient
@@ -110,7 +111,8 @@ async def ended_token(user):
     end, valid_until_s = draw.choice(("expired", "revoked", "deleted")), KERNEL.now + 2
     await _write(user, "PutPrincipal", role=access_pb2.ROLE_WORKER)
     token, credential = await _issue(user, lifetime={"seconds": 2} if end == "expired" else None)
-    raw, path = RawClient(world, draw, token), credentials_file(world, name, token)
+    raw = RawClient(world, draw, token, peer_waits_s=LOOK_TIMEOUT_S)
+    path = credentials_file(world, name, token)
 
     async def watch():
         async with client.tasks.watch(task_type=name) as changes:

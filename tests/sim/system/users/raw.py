@@ -1,6 +1,7 @@
 """Calls any RPC by its name at a chosen peer, without the SDK."""
 
 import asyncio
+import math
 from contextlib import suppress
 
 import grpc
@@ -26,8 +27,9 @@ TRANSIENT = (
 
 
 class RawClient:
-    def __init__(self, world, draw, token=OPERATOR_TOKEN):
-        self._world, self._draw = world, draw
+    def __init__(self, world, draw, token=OPERATOR_TOKEN, *, peer_waits_s=math.inf):
+        """`peer_waits_s` is the time after which a peer gives up, whatever the call's deadline."""
+        self._world, self._draw, self._peer_waits_s = world, draw, peer_waits_s
         self._channels = {peer: open_channel(peer.address, OPTIONS, token) for peer in world.peers}
 
     def start(self, peer, rpc, timeout_s=None, metadata=(), /, **fields):
@@ -49,7 +51,8 @@ class RawClient:
             response = await (call := self.start(peer, rpc, timeout_s, metadata, **fields))
         except grpc.aio.AioRpcError as status:
             error = to_gaia_error(status)
-            had_time = began_s >= world.progress.quiet_since_s and timeout_s > needed_s
+            given_s = min(timeout_s, self._peer_waits_s)
+            had_time = began_s >= world.progress.quiet_since_s and given_s > needed_s
             # A plain channel may still wait for its next attempt to connect.
             is_excused = is_dead or error.instance_reason == UNREACHABLE
             if had_time and isinstance(error, TRANSIENT) and not is_excused:
