@@ -1,4 +1,4 @@
-"""Where a checked launch leads: a teacher to the board, a student to an activity.
+"""Admits the user of a checked launch: a teacher to the board, a student to an activity.
 
 A manager who is not enrolled joins the roster by pressing "Open the board", until another teacher
 opens a link, or the manager opens another course's board. Anyone without a role in the course is
