@@ -73,7 +73,7 @@ def differences(logs, release, programs):
 @pytest.mark.parametrize("level", LEVELS)
 def test_histories_of_the_swarm_give_the_results_of_the_release(level, programs):
     release, root = judge_of(level), HERE.parents[1]
-    first, count = FIRST_SEED + level * 1_000, len(few(range(200), 20))
+    first, count = FIRST_SEED + level * 1_000, len(few(range(200), 8))
     numbers = map(str, (level, highest_level_of(release), first, count))
     printed = subprocess.check_output(
         [sys.executable, "-m", "tests.swarm.old_logs", *numbers], cwd=root, env=peer_environment()

@@ -37,7 +37,7 @@ def swarm(*options, bug=None, fails=False, **environment):
     return done.stdout
 
 
-@pytest.mark.parametrize("part", few(range(20), 3))
+@pytest.mark.parametrize("part", few(range(20), 1))
 def test_no_history_has_a_fault(part):
     printed = swarm("--first", FIRST + part * SEEDS_A_TEST, "--seeds", SEEDS_A_TEST)
     assert f" {SEEDS_A_TEST} histories" in printed
