@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from gaia_grpc.services.port import arrivals, backlog
-from gaia_grpc.services.port.backlog import ENQUEUE_TASK
+from gaia_grpc.services.port.backlog import ENQUEUE_TASK, PUBLISH_METRICS
 
 READ = "/gaia.task.v1.TaskService/GetTask"
 
@@ -109,6 +109,35 @@ async def test_other_lanes_and_connections_pass_a_flood(port, flooded, method, c
     call = port.call(method, connection)
     await port.work(arrivals.CALLS_A_TURN + 1)
     assert call in port.started
+
+
+@pytest.mark.parametrize("flood", ["full messages", "expired calls"])
+@pytest.mark.parametrize(
+    ("flooded", "method"),
+    [
+        (ENQUEUE_TASK, PUBLISH_METRICS),
+        (PUBLISH_METRICS, ENQUEUE_TASK),
+        (ENQUEUE_TASK, arrivals.STREAMED),
+        (PUBLISH_METRICS, READ),
+        (ENQUEUE_TASK, arrivals.VITAL[1]),
+    ],
+)
+async def test_a_lane_that_fills_each_iteration_does_not_delay_another(
+    port, flood, flooded, method
+):
+    weight, ends_s = (arrivals.MAX_STARTING, None) if flood == "full messages" else (1, 0.0)
+    count = 10 if flood == "full messages" else 10 * arrivals.MAX_REFUSALS
+    for _ in range(count):
+        port.arrivals.hold(flooded, Call(port, "flood", ends_s), weight)
+    calls = [Call(port, f"c{number}", None) for number in range(30)]
+    for call in calls:
+        port.arrivals.hold(method, call)
+    await asyncio.sleep(0)
+    assert set(calls) <= set(port.started)
+    assert len(port.started) + len(port.refused) - len(calls) == count // 10
+    for _ in range(9):
+        await asyncio.sleep(0)
+    assert len(port.started) + len(port.refused) - len(calls) == count
 
 
 async def test_the_longest_queue_pays_for_the_limit(port):

@@ -58,7 +58,7 @@ MAX_STARTING = 64
 CALLS_A_TURN = 4
 """Calls of one connection that begin together can share a command."""
 MAX_REFUSALS = 256
-"""In one iteration of the loop."""
+"""In one lane and one iteration of the loop."""
 LOOK_S = 0.01
 """The interval between two looks at a full backlog."""
 SWEEP_S = 0.1
@@ -225,7 +225,7 @@ class Arrivals:
 
     def _serve(self) -> None:
         self._is_due = False
-        now_s, started, refused = time.monotonic(), 0, 0
+        now_s = time.monotonic()
         if self._arrived >= CROWD:
             if now_s >= self._crowded_until_s:
                 self._crowded_since_s = now_s
@@ -239,20 +239,23 @@ class Arrivals:
             self._look = self._look or asyncio.get_running_loop().call_later(
                 LOOK_S, self._look_again
             )
+        # Counted by lane, or one message of the first lane would end each iteration for all.
+        started, refused = dict.fromkeys(lanes, 0), dict.fromkeys(lanes, 0)
         while lanes and self._starting < MAX_STARTING:
-            if started >= MAX_STARTING or refused >= MAX_REFUSALS:
-                self._serve_soon()
-                return
             lane = lanes[0]
+            if started[lane] >= MAX_STARTING or refused[lane] >= MAX_REFUSALS:
+                lanes.popleft()
+                self._serve_soon()
+                continue
             connection = next(iter(lane.queues))
             waiting = self._take(lane, connection)
             if waiting.call.has_ended:
-                refused += 1
+                refused[lane] += 1
             elif self._is_late(lane, waiting, now_s):
-                refused += 1
+                refused[lane] += 1
                 self._refuse(waiting.call)
             else:
-                started += waiting.weight
+                started[lane] += waiting.weight
                 self._starting += 1
                 waiting.call.start()
                 lanes.rotate(-1)
