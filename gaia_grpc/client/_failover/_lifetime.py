@@ -39,3 +39,10 @@ class Lifetime(asyncio.Task[None]):
         except asyncio.CancelledError:
             await on_cancelled()
             raise
+
+
+async def end_late_lifetimes() -> None:
+    """Ends the streams that were opened after the loop had cancelled its tasks."""
+    running = [task for task in asyncio.all_tasks() if isinstance(task, Lifetime)]
+    if late := [task for task in running if not task.cancelling()]:
+        await asyncio.wait(late)

@@ -6,6 +6,7 @@ import asyncio
 import logging
 from collections.abc import Awaitable, Callable
 
+from gaia_grpc.client._failover._lifetime import end_late_lifetimes
 from gaia_grpc.common.background import background_task
 from gaia_grpc.errors import UnavailableError
 
@@ -35,6 +36,7 @@ class LoopEnd:
             await self._cancelled.wait()
         except asyncio.CancelledError:
             await self._finish()
+            await end_late_lifetimes()
 
     async def _finish(self) -> None:
         dropped = self._count_dropped()

@@ -15,6 +15,7 @@ from gaia_grpc.client import BlockingClient, Client, connect_blocking
 from gaia_grpc.client._failover import _address_book
 from gaia_grpc.client.process import loop_end
 from gaia_grpc.client.process.signals import on_stop_signals
+from gaia_grpc.client.publisher import MAX_CALL_BATCHES
 from gaia_grpc.errors import GaiaError
 
 FORK = multiprocessing.get_context("fork")
@@ -55,6 +56,15 @@ def script_with_an_earlier_call(address):
     client = connect_blocking(address)
     client.tasks.stats()
     record_fifty(client)
+
+
+def script_whose_last_metrics_need_several_calls(address):
+    async def main():
+        client = await Client.connect(address, connect_timeout=0)
+        for number in range(5 * MAX_CALL_BATCHES):
+            client.metrics.buffer(student_id=f"s{number}", app_name="math").record("keypress", 1)
+
+    asyncio.run(main())
 
 
 def script_that_holds_a_lock(address):

@@ -60,7 +60,13 @@ async def test_a_program_that_just_ends_says_how_many_metrics_are_lost(peers: Pe
 @pytest.mark.e2e
 @pytest.mark.parametrize("transport", TRANSPORTS)
 @pytest.mark.parametrize(
-    "name", ["script_with_an_earlier_call", "script_that_holds_a_lock", "script_with_its_own_loop"]
+    "name",
+    [
+        "script_with_an_earlier_call",
+        "script_whose_last_metrics_need_several_calls",
+        "script_that_holds_a_lock",
+        "script_with_its_own_loop",
+    ],
 )
 async def test_a_program_that_just_ends_prints_no_error_of_its_streams(cluster1, name, transport):
     """Needs a real peer, because the fake one has no StreamCalls."""
