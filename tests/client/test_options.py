@@ -5,10 +5,10 @@ and is expected in the field of its own name, unless a table here says otherwise
 of messages are left out: they are what the call sends.
 """
 
-import asyncio
 import inspect
 from contextlib import suppress
 from functools import partial
+from unittest.mock import Mock
 
 import grpc
 import pytest
@@ -28,19 +28,19 @@ from tests.client.test_presets import FIGURES
 from tests.support.served_peer import eventually
 
 
-async def find_calls():
+def find_calls():
     """Returns the parameters of each method of each API of a client."""
-    async with Client.connect("127.0.0.1:1", connect_timeout=0) as client:
-        return {
-            f"{api}.{name}": inspect.signature(method).parameters
-            for api in dir(client)
-            if type(getattr(client, api)).__name__.endswith("Api")
-            for name, method in inspect.getmembers(getattr(client, api), inspect.ismethod)
-            if not name.startswith("_")
-        }
+    client = Client(Mock(), connect_timeout=0, clock=None)
+    return {
+        f"{api}.{name}": inspect.signature(method).parameters
+        for api in dir(client)
+        if type(getattr(client, api)).__name__.endswith("Api")
+        for name, method in inspect.getmembers(getattr(client, api), inspect.ismethod)
+        if not name.startswith("_")
+    }
 
 
-CALLS = asyncio.run(find_calls())
+CALLS = find_calls()
 REQUIRED = {
     "str": "usual",
     "TaskRef": "usual",

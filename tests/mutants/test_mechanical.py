@@ -289,3 +289,12 @@ def test_tests_that_import_another_copy_of_the_code_are_an_error(mutants, tmp_pa
     code, lines = mutants("--in", "shop", "--tests", "test_rules.py")
     assert code == 2
     assert lines == ["error: no mutant was applied: the tests import another shop/rules.py"]
+
+
+def test_a_test_file_that_connects_at_its_import_is_an_error(mutants, tmp_path):
+    code = "from gaia_grpc.client import connect_blocking\n"
+    code += "connect_blocking('127.0.0.1:1', connect_timeout=0).close()\n"
+    (tmp_path / "test_rules.py").write_text(code + TESTS)
+    code, lines = mutants("--in", "shop", "--tests", "test_rules.py")
+    assert code == 2
+    assert lines == ["error: a test file connects at its import, so no fork could connect"]

@@ -101,6 +101,12 @@ def _test_folders(paths: Iterable[Path]) -> list[str]:
     return sorted(str(folder) for folder in folders if folder.is_dir())
 
 
+def _has_connected() -> bool:
+    """An import of the SDK at the top of this file would load it without its mutants."""
+    home = sys.modules.get("gaia_grpc.client.process.home")
+    return home is not None and home._process is not None
+
+
 def _show(text: str) -> None:
     print(text, file=sys.__stdout__, flush=True)
 
@@ -126,6 +132,8 @@ class Plugin:
         if bypassed := self._files.bypassed():
             names = ", ".join(map(str, bypassed))
             self.exit_code = _fail(f"no mutant was applied: the tests import another {names}")
+        elif _has_connected():
+            self.exit_code = _fail("a test file connects at its import, so no fork could connect")
         elif session.items and not session.testsfailed:
             self.exit_code = self._judge(session.items)
         return True
