@@ -17,6 +17,7 @@ from gaia_grpc.errors import FailedPreconditionError, NotFoundError, Unavailable
 from gaia_grpc.web.access import Tokens
 from gaia_grpc.web.app import create_app
 from gaia_grpc.web.config import WebConfig
+from gaia_grpc.web.connections import KEEP_ALIVE_S
 from gaia_grpc.web.doors import holds, passes
 from gaia_grpc.web.join import codes
 from gaia_grpc.web.join import door as joining
@@ -42,6 +43,8 @@ async def serve_door():
         async with open_site(config, TOKENS) as site:
             with _listen(config.listen) as listener:
                 options = {"log_config": None, "lifespan": "off", "proxy_headers": False}
+                # By default, it would close an idle connection just when httpx stops reusing it.
+                options["timeout_keep_alive"] = KEEP_ALIVE_S
                 server = uvicorn.Server(uvicorn.Config(create_app(site), **options))
                 serving = asyncio.create_task(server.serve(sockets=[listener]))
                 url = f"http://127.0.0.1:{listener.getsockname()[1]}"
