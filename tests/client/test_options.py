@@ -32,10 +32,10 @@ def find_calls():
     """Returns the parameters of each method of each API of a client."""
     client = Client(Mock(), connect_timeout=0, clock=None)
     return {
-        f"{api}.{name}": inspect.signature(method).parameters
-        for api in dir(client)
-        if type(getattr(client, api)).__name__.endswith("Api")
-        for name, method in inspect.getmembers(getattr(client, api), inspect.ismethod)
+        f"{api}.{name}": inspect.signature(getattr(found, name)).parameters
+        for api, found in sorted(vars(client).items())
+        if type(found).__name__.endswith("Api")
+        for name, _ in inspect.getmembers(type(found), inspect.isfunction)
         if not name.startswith("_")
     }
 
