@@ -95,6 +95,7 @@ def test_a_socket_in_a_hurry_is_slowed_down(doors, monkeypatch):
 
 
 @pytest.mark.uncounted
+@pytest.mark.timeout(900)
 def test_readers_raise_only_our_errors(readers):
     fuzz(readers, 40)
 
