@@ -85,10 +85,27 @@ def test_ordinary_work_and_an_empty_classroom_cause_none():
     for body in (
         {"put_set": room.revised(hint="think")},
         {"put_own_class": room.room | {"add_names": ["Dan"]}},
+        {"change_classroom": room.room | {"add_student_ids": ["nameless"]}},
+        {"change_classroom": room.room | {"remove_student_ids": ["nameless"]}},
         {"put_classroom": {"classroom_id": "empty", "teacher_ids": ["kim"]}},
         {"delete_classroom": {"classroom_id": "empty"}},
     ):
         assert not cleans(room, body)
+
+
+def test_a_classroom_that_has_only_a_roster_causes_one():
+    room = OwnClass()
+    assert not cleans(room, {"put_classroom": {"classroom_id": "6a", "student_ids": ["eve"]}})
+    assert cleans(room, {"delete_classroom": {"classroom_id": "6a"}})
+
+
+def test_the_first_day_begins_with_the_upgrade():
+    log = Log(level=CLEANING_LEVEL - 1)
+    log.do(raise_feature_level={"level": CLEANING_LEVEL})
+    for wait_ms, is_over in ((0, False), (EVERY_MS - 1, False), (1, True)):
+        log.advance(wait_ms)
+        log.do(advance_time={})
+        assert bool(log.machine.cleaning_index) == is_over
 
 
 def test_each_day_ends_with_one_cleaning_also_across_snapshots():

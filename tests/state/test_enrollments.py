@@ -1,6 +1,7 @@
 """A classroom keeps the enrollments of an import as long as their members, for operators only."""
 
 import pytest
+from gaia.classroom.v1.classroom_pb2 import ClassroomImport
 
 from gaia_grpc.state.base.commands import ENROLLMENTS_LEVEL
 from tests.state.access.school import TEACHER, School
@@ -38,6 +39,27 @@ def test_they_leave_with_their_member(change, students):
     assert ANA not in whole(log.machine)
 
 
+@pytest.mark.parametrize("role", ["teacher", "student"])
+def test_one_role_alone_may_have_them_and_its_members_come_and_go(role):
+    log, members = Log(), {"teacher_ids": ["x", "y"], "student_ids": ["x", "y"]}
+
+    def known(*digests):
+        enrollments = {f"{role}s": digests, "with_terms": True}
+        return ClassroomImport(enrollments=enrollments).enrollments
+
+    log.do(**importing(room("a") | members | {"enrollments": known(KIM, BEN)}))
+    members[f"{role}_ids"] = ["y", "z"]
+    for _ in range(2):
+        log.do(put_classroom=room("a") | members)
+    before = listed(log)
+    assert before.enrollments == known(BEN, b"")
+    log.advance(1_000)
+    log.do(**importing(room("a") | members | {"enrollments": known(BEN, b"")}))
+    assert listed(log) == before
+    log.do(put_classroom=room("a") | members | {f"{role}_ids": ["x"]})
+    assert listed(log).enrollments == known()
+
+
 def test_a_snapshot_has_those_of_a_large_classroom():
     log = Log()
     ids = [f"s{at:07}" for at in range(1_200)]
@@ -65,6 +87,21 @@ def test_a_concurrent_import_notices_a_change_of_them():
     late = {**KNOWN, "expected_update_time": listed(log).update_time}
     log.do(**importing({**PLAIN, "enrollments": {"students": [BEN, ANA[:8]]}}))
     assert log.refuse(**importing(late)).reason == "CLASSROOM_CHANGED"
+
+
+def test_the_first_ones_do_not_outdate_a_concurrent_import():
+    log = Log()
+    log.do(**importing(PLAIN))
+    late = {**KNOWN, "expected_update_time": listed(log).update_time}
+    log.advance(1_000)
+    log.do(**importing(KNOWN))
+    log.do(**importing(late))
+
+
+def test_a_list_has_them_only_on_request():
+    log = Log()
+    log.do(**importing(KNOWN))
+    assert not log.ask(list_classrooms={}).list_classrooms.classrooms[0].HasField("enrollments")
 
 
 def test_a_teacher_does_not_get_them():

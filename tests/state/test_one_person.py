@@ -6,9 +6,9 @@ import pytest
 
 from gaia_grpc.state.base.commands import ONE_PERSON_LEVEL
 from tests.state.access.school import School
-from tests.state.answers.sets import TEXT
+from tests.state.answers.sets import CLOSED, NUMBER, TEXT
 from tests.state.snapshot_checks import check_restored
-from tests.state.test_schools_apart import lessons_of, publish, room, rooms_of, with_oak
+from tests.state.test_schools_apart import imports, lessons_of, publish, room, rooms_of, with_oak
 from tests.support.quick_run import few
 
 SCHOOLS = ("oak", "elm", "ash")
@@ -46,6 +46,20 @@ def test_a_classroom_without_a_school_brings_no_foreign_id_into_one(second):
     assert log.refuse(**second, school_id="elm").reason == "IDS_SHARED"
     log.do(**second, school_id="oak")
     assert [each.school_id for each in rooms_of(log)] == ["oak", "oak"]
+
+
+def test_below_the_level_an_import_takes_over_a_classroom_and_repeats_its_members():
+    log = with_oak(ONE_PERSON_LEVEL - 1)
+    log.do(put_classroom=room("x"))
+    log.do(**imports("elm", room("x"), room("elm-1")))
+    assert len(rooms_of(log, "elm")) == 2
+
+
+def test_an_import_moves_a_shared_id_out_of_a_classroom_that_it_deletes():
+    log = with_oak()
+    log.do(**imports("elm", room("elm-1"), same_people=True))
+    log.do(**imports("oak", add("oak-5b", delete=True), room("oak-6b")))
+    assert [each.classroom_id for each in rooms_of(log, "oak")] == ["oak-6b"]
 
 
 def test_a_school_takes_over_the_classrooms_of_one_that_has_left_one_by_one():
@@ -90,7 +104,18 @@ def in_an_answer(log):
     after_leaving(log)
 
 
-@pytest.mark.parametrize("share", [on_a_roster, in_a_lesson, in_a_deleted_classroom, in_an_answer])
+def in_a_result(log):
+    about = {"classroom_id": "oak-5b"}
+    made = log.do(put_set=about | {"state": CLOSED, "questions": [NUMBER]}).question_set
+    tries = [{"question_id": made.question_ids[0], "tries": 1, "outcome": "OUTCOME_WRONG"}]
+    results = [{"student_id": "17", "questions": tries}]
+    log.do(import_results=about | {"set_id": made.set_id, "results": results})
+    after_leaving(log)
+
+
+@pytest.mark.parametrize(
+    "share", [on_a_roster, in_a_lesson, in_a_deleted_classroom, in_an_answer, in_a_result]
+)
 def test_a_call_without_a_school_exports_and_deletes_no_two_children(share):
     log, student = with_oak(), {"student_id": "17"}
     log.ask(export_student_data=student)
@@ -105,6 +130,17 @@ def test_a_call_without_a_school_exports_and_deletes_no_two_children(share):
     log.ask(export_student_data=student | {"same_people": True})
     log.do(delete_student_data=student, school_id="oak")
     assert log.do(delete_student_data=student).deleted.removed_memberships == 1
+
+
+def test_a_school_that_reuses_the_id_of_a_classroom_shares_none_of_its_earlier_students():
+    log = with_oak()
+    publish(log, "oak-5b")
+    log.do(delete_classroom={"classroom_id": "oak-5b"})
+    log.advance(1_000)
+    log.do(put_classroom=room("oak-5b", "8", "18"), school_id="elm")
+    assert publish(log, "oak-5b", student="18").accepted_count
+    log.do(delete_student_data={"student_id": "17"})
+    assert lessons_of(log, "") == []
 
 
 def test_a_child_of_two_schools_is_deleted_in_both_with_a_confirmation():

@@ -51,8 +51,8 @@ def test_a_name_and_a_client_belong_to_one_lms():
     log = School().secure()
     invite(log, "a")
     register(log, "a")
-    invite(log, "a")
-    invite(log, "b")
+    log.do(put_classroom={"classroom_id": "a:1"})
+    assert invite(log, "a") == invite(log, "b") == ""
     assert register(log, "a", issuer="other") == register(log, "b", issuer="a") == "NAME_TAKEN"
     assert listed(log) == {"a": "a", "b": ""}
     assert register(log, "a") == ""
@@ -269,6 +269,16 @@ def test_a_limited_teacher_reaches_only_the_students_of_her_groups():
         for name in ("put_seats", "put_own_class", "end_lesson", *of_codes):
             assert log.refuse(**{name: room}).reason == "ROLE"
     check_restored(log.entries, len(log.entries) - 1)
+
+
+def test_a_limited_teacher_learns_nothing_of_the_links_and_the_whole_roster():
+    log, room = with_groups(), {"classroom_id": "5b"}
+    log.do(issue_links={**room, "address": "https://school.example"})
+    for teacher, is_told in (("kim", True), ("aide", False)):
+        with log.caller(teacher):
+            found = log.ask(get_join=room).get_join
+        told = found.links_address, found.links_end_ms, found.roster_ms
+        assert [bool(each) for each in told] == [is_told] * 3
 
 
 def answered_by(log, student_id):

@@ -128,6 +128,20 @@ def test_an_episode_ends_with_its_window_whatever_the_exits_are(settings, timeli
     assert after(80, "correct", student="ben") == [level < EMPTY_WINDOW_LEVEL]
 
 
+@pytest.mark.parametrize(
+    ("model", "metric_type", "is_open"),
+    [("any-1", "error", True), ("any-1", "keypress", False), ("default-1", "error", True)],
+)
+def test_only_metrics_that_the_model_reads_keep_an_episode_open(model, metric_type, is_open):
+    exits = ("detector.low_exit", "0"), ("detector.model_default", model)
+    lesson = known_app(*NO_PATTERNS, *exits, UNWEIGHED)
+    struggle(lesson, 180)
+    for _ in range(4):
+        lesson.advance(100_000)
+        lesson.publish([(metric_type, 1, lesson.now_ms)])
+    assert [each.state != RESOLVED for each in lesson.alerts()] == [is_open]
+
+
 def test_the_model_pushes_what_stood_on_the_board_unless_a_teacher_saw_it() -> None:
     for seen in (False, True):
         lesson = known_app(

@@ -7,6 +7,8 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.state.answers.expiry import SPARED_MS, Expiry
 from gaia_grpc.state.answers.table import AnswerTable
+from gaia_grpc.state.base.commands import RESULTS_LEVEL
+from tests.state.answers.quiz import Quiz
 from tests.state.answers.sets import CLOSED, FREE, NUMBER, OPEN, TEXT, OwnClass
 from tests.state.snapshots import restored
 from tests.support.quick_run import few
@@ -86,6 +88,54 @@ def test_a_device_sees_no_result_of_an_earlier_answer_that_was_evicted_later(bou
     assert (seen.deleted.tries, seen.earlier_answers) == (0, 1)
     assert list(table(room).store.in_sets(**room.student("Ana")).numbers) == [early]
     room.snapshot()
+
+
+def test_a_device_sees_no_result_that_begins_with_an_answer_of_another_device(bound):
+    room = OwnClass(questions=[NUMBER, NUMBER])
+    room.join("first")
+    room.hand_in("1")
+    room.leave("first")
+    room.join("second")
+    room.hand_in("2", 1)
+    set_state(room, room.set.set_id, CLOSED)
+    bound(0)
+    table(room).expiry.make_room()
+    bound(1 << 20)
+    set_state(room, room.set.set_id, OPEN)
+    seen = room.work(key="second").sets[0].questions[0]
+    assert (room.texts(), seen.deleted.tries, seen.earlier_answers) == ([], 0, 1)
+
+
+@pytest.mark.parametrize(("level", "state"), [(RESULTS_LEVEL - 1, CLOSED), (32, OPEN)])
+def test_older_levels_refuse_in_their_own_words(bound, level, state):
+    room = OwnClass(level=level)
+    room.hand_in("1")
+    set_state(room, room.set.set_id, state)
+    bound(0)
+    refusal = room.refuse(put_set=room.new_set([NUMBER]))
+    assert refusal.message == "questions and answers may take 0 MiB (answer.max_mib)"
+
+
+def test_a_marked_try_can_make_room_once_the_unmarked_one_before_it_has_expired():
+    room = OwnClass(("answer.retention", "2d"), questions=[TEXT])
+    room.hand_in("It is cold")
+    room.wait(86_400_000)
+    room.hand_in("It is light")
+    room.do(mark_answers={**room.room, "answer_ids": [max(stored(room))], "verdict": WRONG})
+    assert unevictable_bytes(room) == table(room).store.size_bytes
+    room.wait(86_400_000)
+    [kept] = table(room).store.answers.values()
+    for _ in range(2):
+        assert unevictable_bytes(room) == table(room).store.size_bytes - kept.size_bytes
+        room.machine = restored(room.snapshot())
+    room.do(delete_classroom=room.room)
+    assert unevictable_bytes(room) == 0
+
+
+def test_a_marked_answer_outside_a_set_makes_no_room():
+    quiz = Quiz()
+    quiz.mark(WRONG, quiz.submit())
+    assert unevictable_bytes(quiz) == table(quiz).store.size_bytes
 
 
 def evictable_by_scan(room):

@@ -49,3 +49,21 @@ def test_one_student_who_is_signed_in_for_the_lesson_is_enough_for_a_lesson(name
     assert not room.ask(get_join=room.room).get_join.outside_lesson
     room.leave("key", name)
     assert room.ask(get_join=room.room).get_join.outside_lesson
+
+
+def test_a_code_is_enough_for_a_lesson_before_anybody_has_joined():
+    room = OwnClass()
+    assert room.ask(get_join=room.room).get_join.outside_lesson
+    room.do(open_join={**room.room, "code": CODE})
+    assert not room.ask(get_join=room.room).get_join.outside_lesson
+
+
+@pytest.mark.parametrize("marked", [0, 1])
+def test_a_right_try_counts_beside_one_without_a_mark(marked):
+    room = OwnClass(questions=[TEXT])
+    for text in ("it is lighter", "it has air in it"):
+        room.hand_in(text)
+    answer_id = room.ask(list_answers=room.room).list_answers.answers[marked].answer_id
+    room.do(mark_answers={**room.room, "answer_ids": [answer_id], "verdict": VERDICT_CORRECT})
+    [result] = room.results()
+    assert (result.score.right, result.score.unmarked) == (1, 0)

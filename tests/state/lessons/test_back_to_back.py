@@ -7,7 +7,8 @@ from gaia.alert.v1.alert_pb2 import SEVERITY_MEDIUM
 from gaia.lesson.v1.lesson_pb2 import LESSON_STATE_ENDED_BY_TEACHER, LESSON_STATE_RUNNING
 
 from gaia_grpc.state.base.commands import NEXT_LESSON_LEVEL
-from tests.state.answers.sets import CODE, DRAFT, NUMBER, OPEN, OwnClass
+from tests.state.answers.sets import CODE, DRAFT, NUMBER, OPEN, TEXT, OwnClass
+from tests.state.snapshot_checks import check_frozen
 from tests.support.quick_run import few
 
 NAMES = ("Ana", "Ben", "Cem")
@@ -83,15 +84,44 @@ def test_whatever_came_before_the_end_those_who_fail_after_it_are_listed(seed):
     room.snapshot()
 
 
-def test_a_slow_run_of_wrong_answers_has_no_quiet_time_in_the_next_lesson():
-    room = first_lesson()
+@pytest.mark.parametrize("level", [NEXT_LESSON_LEVEL - 1, NEXT_LESSON_LEVEL])
+def test_a_slow_run_of_wrong_answers_has_no_quiet_time_in_the_next_lesson(level):
+    room = first_lesson(level=level)
     fail(room, ["Ana"], 1, 100_000, times=3)
     assert listed(room) == {"Ana"}
     room.do(end_lesson=room.room)
     fail(room, ["Ana"], 2, 70_000, times=2)
     assert listed(room) == set()
     fail(room, ["Ana"], 2, 70_000, times=1)
-    assert listed(room) == {"Ana"}
+    assert listed(room) == ({"Ana"} if level == NEXT_LESSON_LEVEL else set())
+
+
+def test_a_student_who_missed_the_ended_lesson_keeps_her_one_alert():
+    room = OwnClass(("lesson.silence", "1m"), questions=[NUMBER, NUMBER, TEXT])
+    fail(room, ["Ana"], 0, 1_000, times=3)
+    room.wait(70_000)
+    fail(room, ["Ben", "Cem"], 0, 1_000, times=1)
+    assert room.do(end_lesson=room.room).lesson_end.ended
+    room.hand_in("It is cold", 2)
+    fail(room, ["Ana"], 1, 1_000, times=3)
+    assert [each.pattern for each in room.alerts()].count("wrong_answers") == 1
+
+
+@pytest.mark.parametrize("first", BEGINNINGS)
+def test_the_next_lesson_begins_with_the_first_of_a_code_and_a_set(first):
+    room = first_lesson()
+    room.do(end_lesson=room.room)
+    [ended], begin_at = lessons(room), len(room.entries)
+    room.advance(1_000)
+    BEGINNINGS[first](room)
+    room.advance(2_000)
+    [second] = BEGINNINGS.keys() - {first}
+    BEGINNINGS[second](room)
+    with room.caller("pat"):
+        room.errors(1, student=room.ids["Ana"], **room.room)
+    old, new = lessons(room)
+    assert (old, new.totals.wrong) == (ended, 1)
+    check_frozen(room.entries, begin_at, lambda: 0)
 
 
 @pytest.mark.parametrize("action", NO_BEGINNINGS)

@@ -9,7 +9,9 @@ from gaia_grpc.state.base.commands import ONE_PERSON_LEVEL
 from gaia_grpc.state.metrics import accounts
 from tests.state.access.school import APP, School, with_class
 from tests.state.metrics.lessons import ROOM
-from tests.state.snapshot_checks import check_restored
+from tests.state.snapshot_checks import check_frozen, check_restored
+from tests.state.test_schools_apart import room, with_oak
+from tests.state.test_student_export import export
 from tests.support.quick_run import few
 
 DAY_MS = 86_400_000
@@ -22,9 +24,9 @@ def send(log, home, student="17", **fields):
     return log.publish([("correct", 1, log.now_ms)], student=student, **fields).reason
 
 
-def counts(log, room=ROOM):
+def counts(log, classroom_id=ROOM):
     found = Counter()
-    for each in log.windows(room):
+    for each in log.windows(classroom_id):
         found[each.student_id] += sum(metric.count for metric in each.metrics)
     return found
 
@@ -55,6 +57,37 @@ def test_a_secure_cluster_refuses_a_second_account_until_a_roster_has_it():
     with log.caller("elsewhere"):
         assert [send(log, "elm", each, classroom_id="") for each in ("ana", "ben")] == ["", ""]
     assert (counts(log), counts(log, "room-2")) == ({"ana": 1}, {"elm:ana": 1, "elm:ben": 1})
+
+
+def test_a_secure_cluster_takes_a_first_account_that_no_roster_has():
+    log = with_class()
+    assert (send(log, "oak"), counts(log)) == ("", {"17": 1})
+
+
+def test_a_replay_takes_no_id_from_a_live_account():
+    log = School()
+    assert send(log, "oak", timeline_id="replay") == send(log, "elm") == ""
+    assert counts(log) == {"17": 1}
+
+
+def test_a_school_exports_and_deletes_only_the_account_of_its_own_student():
+    log = with_oak()
+    log.do(put_classroom=room("elm-1") | {"same_people": True}, school_id="elm")
+    begin_at = len(log.entries) + 1
+    for school, classroom_id in (("oak", "oak-5b"), ("elm", "elm-1")):
+        send(log, school, app=school, classroom_id=classroom_id)
+    assert [each.account_id for each in export(log, "17", school_id="oak").accounts] == ["oak:17"]
+    log.do(delete_student_data={"student_id": "17"}, school_id="oak")
+    assert [b"elm:17" in each for each in log.stored("account")] == [True]
+    check_frozen(log.entries, begin_at, lambda: 0)
+
+
+def test_the_last_account_expires_too():
+    log = School(("lesson.retention", "10d"))
+    send(log, "oak")
+    log.advance(11 * DAY_MS)
+    log.do(advance_time={})
+    assert not log.stored("account")
 
 
 def test_an_account_goes_with_its_classroom_with_its_records_and_at_the_bound(monkeypatch):

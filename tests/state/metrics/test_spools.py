@@ -57,6 +57,28 @@ def test_each_batch_counts_once_whatever_is_lost_or_held_back(seed):
     assert sorted(counted) == sorted(sent)
 
 
+def test_a_gap_stays_open_while_the_batches_before_it_arrive():
+    log = Log()
+    for sequence in (3, 1, 2):
+        assert counted_of(log, [sequence, 3]) == [sequence]
+        forget_sources(log)
+
+
+def test_only_the_newest_gaps_are_remembered():
+    log = Log(("metrics.dedup_sequences", "4096"))
+    assert is_counted(log, spools.GAP_BITS + 1)
+    forget_sources(log)
+    assert counted_of(log, [1, 2]) == [2]
+
+
+def test_a_restarted_peer_still_knows_which_source_is_a_spool():
+    log = Log()
+    assert is_counted(log, 1)
+    log.machine = restored(whole(log.machine))
+    forget_sources(log)
+    assert not is_counted(log, 1)
+
+
 @pytest.mark.parametrize(("level", "spooled"), [(33, False), (32, True)])
 def test_other_sources_are_forgotten_whole(level, spooled):
     log = Log(level=level)
@@ -70,5 +92,6 @@ def test_the_epochs_that_were_forgotten_first_make_room(monkeypatch):
     log = Log()
     for source in "abc":
         assert is_counted(log, 1, source)
+        assert is_counted(log, 1, f"plain-{source}", spooled=False)  # it takes no room
         forget_sources(log)
     assert [is_counted(log, 1, source) for source in "abc"] == [True, False, False]
