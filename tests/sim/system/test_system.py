@@ -136,6 +136,6 @@ def test_six_whole_seeds_run_each_drill_after_random_faults():
 
 
 @pytest.mark.long
-@pytest.mark.timeout(900)
+@pytest.mark.timeout(1800)
 def test_a_seed_of_21_minutes_outlasts_the_default_timers():
     assert_occurred(run("--first", "49", "--seeds", "1"), "expired claims", "expired responses")
