@@ -17,8 +17,8 @@ from gaia.lock.v1 import lock_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import Client, Retry, Worker, new_task
-from gaia_grpc.errors import GaiaError, InvalidArgumentError
+from gaia_grpc.client import Client, Retry, Usage, Worker, new_task, task_filter
+from gaia_grpc.errors import GaiaError, InvalidArgumentError, UnimplementedError
 from tests.client.fake_peer import refuse
 from tests.client.test_buffer import Store
 from tests.client.worker_queue import Queue
@@ -146,6 +146,40 @@ async def test_other_arguments_of_a_wrong_type_are_named(peers, connect):
     for name, mistake in mistakes.items():
         with pytest.raises(InvalidArgumentError, match=rf"^{name} "):
             mistake()
+
+
+@pytest.mark.parametrize("count", [-1, 1.5, "7", 2**63])
+@pytest.mark.parametrize("name", ["input_tokens", "output_tokens"])
+def test_a_usage_refuses_what_is_no_number_of_tokens(name, count):
+    with pytest.raises(InvalidArgumentError, match=f"^{name} must be an integer"):
+        Usage(**{name: count})
+
+
+@pytest.mark.parametrize(
+    "name", ["task_type", "error_type", "account", "fair_key", "task_id", "student_id", "cancel_id"]
+)
+def test_a_filter_has_each_value_and_refuses_an_empty_one_that_would_widen_it(name):
+    value = 7 if name == "cancel_id" else "x"
+    assert task_filter(**{name: value}) == task_pb2.TaskFilter(**{name: value})
+    with pytest.raises(ValueError, match="empty"):
+        task_filter(**{name: type(value)()})
+
+
+async def test_a_peer_that_ignores_the_student_gets_no_bulk_action_for_one(peers, connect):
+    async def list_tasks(request, context):
+        return page
+
+    page = task_pb2.ListTasksResponse(options_applied=True)
+    peers[0].answers["ListTasks"] = list_tasks
+    tasks = (await connect(peers[0])).tasks
+    with pytest.raises(UnimplementedError, match="too old"):
+        await tasks.delete_all(task_filter(student_id="ana"))
+    with pytest.raises(UnimplementedError, match="too old"):
+        await anext(tasks.list(student_id="ana"))
+    page = task_pb2.ListTasksResponse(filters_applied=True)
+    assert [each async for each in tasks.list(student_id="ana")] == []
+    with pytest.raises(UnimplementedError, match="too old"):
+        await anext(tasks.list(newest_first=True))
 
 
 async def test_a_response_has_the_id_of_its_task_or_session(peers, connect):

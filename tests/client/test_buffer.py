@@ -10,9 +10,10 @@ import grpc
 import pytest
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.client import MetricsBuffer
+from gaia_grpc.client import Client, MetricsBuffer
 from gaia_grpc.client import publisher as publisher_module
 from gaia_grpc.client.source import Source
+from gaia_grpc.common.background import background_task
 from gaia_grpc.errors import InvalidArgumentError, UnavailableError
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, refuse
@@ -397,3 +398,21 @@ async def test_closed_buffers_leave_only_their_named_sources(peers, connect):
         await request(source_id)
     assert len(store.metrics()) == 5
     assert sources() == ["leaking-tablet"]
+
+
+async def test_the_last_flush_does_not_wait_for_a_task_that_the_program_starts_at_its_end(peers):
+    async def tidy_up():
+        try:
+            await asyncio.Event().wait()
+        finally:
+            late.append(background_task(asyncio.sleep(10)))
+
+    async def main():
+        client = await Client.connect(peers[0].address, transport="nghttp2")
+        client.metrics.buffer(student_id="ana", app_name="math").record("keypress", 7)
+        background_task(tidy_up())
+        await asyncio.sleep(0)
+
+    store, late = Store(*peers), []
+    await asyncio.to_thread(asyncio.run, main())
+    assert (store.metrics(), late[0].done()) == ([7], False)

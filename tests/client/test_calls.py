@@ -30,6 +30,8 @@ from gaia_grpc.errors import (
 from gaia_grpc.testing.proxy import Proxy
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, never, refuse
+from tests.support.patience import PATIENCE_S
+from tests.support.served_peer import eventually
 
 Peers = tuple[FakePeer, FakePeer]
 Request = task_pb2.EnqueueTaskRequest
@@ -206,6 +208,71 @@ async def test_an_overloaded_peer_is_asked_again_after_the_time_it_names(
     first, second = a.of("EnqueueTask")
     assert first == second
     assert times[1] - times[0] >= 0.2
+
+
+async def test_enqueues_outlast_an_overload_although_one_of_them_is_cancelled(peers, connect):
+    a, _ = peers
+
+    async def overloaded_once(request, context):
+        if a.of("EnqueueTask").count(request) == 1 and request.task_type != "later":
+            code = grpc.StatusCode.RESOURCE_EXHAUSTED
+            await refuse(context, code, "OVERLOADED", retry_after_ms=100)
+        return await accept(request, context)
+
+    a.answers["EnqueueTask"] = overloaded_once
+    client = await connect(a, timeout=PATIENCE_S)
+    pauses = client.connection._supervisor.pauses
+    first, *others = [asyncio.create_task(client.tasks.enqueue(name)) for name in "abc"]
+    await eventually(lambda: any(pauses.values()) or first.done())
+    first.cancel()
+    assert [each.task.task_type for each in await asyncio.gather(*others)] == ["b", "c"]
+    await eventually(lambda: not pauses)
+    assert (await client.tasks.enqueue("later")).task.task_type == "later"
+
+
+@pytest.mark.parametrize("case", ["a read", "a large enqueue", "no quorum"])
+async def test_the_pause_of_any_other_call_holds_back_no_later_one(peers, connect, case):
+    a, _ = peers
+    method = "GetTask" if case == "a read" else "EnqueueTask"
+    code, reason = grpc.StatusCode.RESOURCE_EXHAUSTED, "OVERLOADED"
+    if case == "no quorum":
+        code, reason = grpc.StatusCode.UNAVAILABLE, "NO_QUORUM"
+
+    async def refuse_first(request, context):
+        if len(a.of(method)) == 1:
+            await refuse(context, code, reason, retry_after_ms=200_000)
+        return task_pb2.GetTaskResponse() if case == "a read" else Response()
+
+    def call(**options):
+        if case == "a read":
+            return client.tasks.get("t1", **options)
+        return client.tasks.enqueue("a", bytes(50_000 * (case == "a large enqueue")), **options)
+
+    a.answers[method] = refuse_first
+    client = await connect(a, discover_peers=False)
+    refused = asyncio.create_task(call(timeout=300))
+    await eventually(lambda: bool(a.of(method)))
+    for _ in range(3):  # meanwhile the refusal arrives
+        await call(timeout=100)
+    assert not refused.done()
+    refused.cancel()
+
+
+async def test_an_enqueue_whose_client_closes_during_an_overload_is_not_repeated(peers, connect):
+    a, _ = peers
+
+    async def overloaded(request, context):
+        await refuse(context, grpc.StatusCode.RESOURCE_EXHAUSTED, "OVERLOADED", retry_after_ms=100)
+
+    a.answers["EnqueueTask"] = overloaded
+    client = await connect(a, timeout=PATIENCE_S)
+    supervisor = client.connection._supervisor
+    call = asyncio.create_task(client.tasks.enqueue("grade"))
+    await eventually(lambda: any(supervisor.pauses.values()))
+    await client.close()
+    with pytest.raises(UnavailableError, match="closed"):
+        await call
+    assert not supervisor._links
 
 
 async def test_a_call_that_a_flooded_peer_cancels_is_repeated_after_a_pause(

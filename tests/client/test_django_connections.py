@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from gaia_grpc.client._handlers._django import max_ages_s
+from gaia_grpc.client._handlers._django import _forget_connections, max_ages_s
 from gaia_grpc.client._handlers._django_connection import WatchedConnection
 from gaia_grpc.client._handlers._threads import HandlerThread, ThreadPool
 from tests.support.virtual_cluster import pass_time
@@ -145,3 +145,54 @@ def test_the_error_of_an_ended_transaction_keeps_no_connection(django):
 def test_a_worker_does_not_read_the_settings_of_a_django_that_is_not_configured(django):
     django.settings.configured, django.settings.DATABASES = False, {"a": {"CONN_MAX_AGE": 5}}
     assert max_ages_s() == set()
+
+
+# --- what the hook of a fork does in the child; tests/compat/hosts/test_databases.py really forks
+
+
+@pytest.fixture
+def fork_with(django, monkeypatch):
+    def fork_with(*wrappers):
+        django.connections = Mock(all=lambda initialized_only: wrappers)
+        _forget_connections()
+
+    monkeypatch.setattr("gaia_grpc.client._handlers._django._inherited", [])
+    return fork_with
+
+
+def wrapper_of(vendor, connection, **more):
+    return SimpleNamespace(
+        vendor=vendor, connection=connection, in_atomic_block=True, close=Mock(), **more
+    )
+
+
+def test_a_forked_child_neither_uses_nor_frees_the_connections_and_pools_of_its_parent(
+    fork_with, monkeypatch
+):
+    """A driver that frees a connection ends its session."""
+    pools = {"default": Cursor()}
+    backend = SimpleNamespace(DatabaseWrapper=SimpleNamespace(_connection_pools=pools))
+    monkeypatch.setitem(sys.modules, "django.db.backends.postgresql.base", backend)
+    wrappers = [
+        wrapper_of("postgresql", Cursor()),
+        wrapper_of("sqlite", Cursor(), is_in_memory_db=lambda: False),
+    ]
+    inherited = weakref.WeakSet([pools["default"], *(each.connection for each in wrappers)])
+    fork_with(*wrappers)
+    assert (len(inherited), pools) == (3, {})
+    for each in wrappers:
+        assert (each.connection, each.in_atomic_block, each.close.called) == (None, False, True)
+
+
+def test_a_forked_child_keeps_a_database_in_memory(fork_with):
+    wrapper = wrapper_of("sqlite", database := Cursor(), is_in_memory_db=lambda: True)
+    fork_with(wrapper)
+    assert (wrapper.connection, wrapper.close.called) == (database, False)
+
+
+def test_a_forked_child_does_not_wait_behind_the_attempts_of_its_parent(fork_with):
+    wrapper = Mock(connect=(connect := Mock()))
+    WatchedConnection(wrapper).begin_request(queue := Mock(), bool)
+    fork_with(wrapper)
+    wrapper.connect()
+    assert (connect.called, queue.connect.called) == (True, False)

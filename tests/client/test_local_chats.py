@@ -80,6 +80,44 @@ async def test_a_second_call_continues_the_chat_with_further_messages():
     assert await chat.local_state([], store, signals={tutor: ["ice", "ice"]}) == ["ICE", "ICE"]
 
 
+async def test_the_store_has_the_output_of_a_round_without_messages():
+    @App().flow("greeting")
+    async def greeting(count: int) -> None:
+        current_job().write("Hi")
+        return greeting.continue_as_new(count + 1)
+
+    assert (await greeting.local_state(0, store := {}), store["output"]) == (1, "Hi")
+
+
+@pytest.mark.parametrize(
+    ("mistake", "error", "text"),
+    [
+        (lambda turn: step("reply", turn.reply, answer, "a"), Fail, "outside its steps"),
+        (lambda turn: step("read", inbox.next, timeout=1), Fail, "outside its steps"),
+        (lambda turn: turn.reply(str.upper, "a"), Fail, "a function of @app.task"),
+        (lambda turn: inbox.next(timeout="5s"), InvalidArgumentError, "^timeout must be"),
+    ],
+    ids=["reply in a step", "next in a step", "reply by a function", "timeout"],
+)
+async def test_a_mistake_in_a_chat_is_named(mistake, error, text):
+    @App().flow("wrong")
+    async def wrong(_: None) -> None:
+        await mistake(await tutor.next(timeout=DAY_S))
+
+    with pytest.raises(error, match=text):
+        await wrong.local(None, signals={tutor: ["ice"]})
+
+
+@pytest.mark.parametrize("wait", [lambda: inbox.next(timeout=1), lambda: sleep("nap", 1)])
+async def test_a_task_that_waits_is_told_to_be_a_flow(wait):
+    @App().task("waiting")
+    async def waiting(_: None) -> None:
+        await wait()
+
+    with pytest.raises(Fail, match=r"only in a function of @app\.flow"):
+        await waiting.local(None)
+
+
 async def test_a_further_message_is_sent_after_the_waits_of_the_first_call():
     @App().flow("reminding")
     async def reminding(_: None) -> list[float]:

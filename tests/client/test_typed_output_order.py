@@ -83,6 +83,14 @@ async def test_changed_words_and_a_journal_without_places_lose_no_output():
     assert await output_with("1:") == "1:bbaaa"
 
 
+@in_virtual_time
+async def test_an_answer_in_many_writes_needs_no_more_room_in_the_checkpoint():
+    few_writes, many_writes = {}, {}
+    await outputs_of(lambda: step("answer", lambda: say("x" * 500)), few_writes)
+    await outputs_of(lambda: step("answer", lambda: say(*"x" * 500, pause_s=0)), many_writes)
+    assert len(many_writes["checkpoint"]) < len(few_writes["checkpoint"]) + 50
+
+
 class Program:
     """Steps, nested steps, sleeps and races, which all write. The function writes between them."""
 

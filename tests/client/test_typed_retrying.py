@@ -195,7 +195,10 @@ async def test_there_is_no_next_try_once_a_step_inside_has_followed_the_failure(
     ("function", "options", "text"),
     [
         ("ask", {}, r"retrying\(function\)"),
+        (retrying(int), {}, r"retrying\(function\)"),
         (int, {"attempts": 0}, "from 1 on"),
+        (int, {"attempts": 2.5}, "whole number"),
+        (int, {"on": (OSError, "timeout")}, "class of exceptions"),
         (int, {"on": [OSError]}, "tuple"),
         (int, {"on": asyncio.CancelledError}, "class of exceptions"),
     ],

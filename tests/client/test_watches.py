@@ -101,3 +101,23 @@ async def test_a_stream_whose_client_is_closed_ends_with_an_error(
         async with asyncio.timeout(PATIENCE_S):
             await reading
     await stream.close()
+
+
+async def test_a_watch_that_is_closed_between_two_reads_ends_at_its_peer(peers, connect):
+    has_ended = asyncio.Event()
+
+    async def endless(request, context):
+        try:
+            yield status(1)
+            await asyncio.Event().wait()
+        finally:
+            has_ended.set()
+
+    peers[0].streams["WatchStatus"] = endless
+    client = await connect(peers[0])
+    stream = ResumableStream(
+        client.connection, lambda peer: peer.cluster.WatchStatus, Request, silence=60
+    )
+    await stream.next()
+    await stream.close()
+    await asyncio.wait_for(has_ended.wait(), PATIENCE_S)

@@ -542,3 +542,10 @@ async def test_a_retrying_step_discards_the_output_of_a_failed_try_and_books_its
         text = "".join([each.text async for each in mark.handle(task.task_id).output()])
     assert (text, task.retry_count, task.usage.cost_micros) == ("[hello][ice]", 0, 1_000_000)
     assert rig.calls == {"hello": 1, "ice": 3}
+
+
+async def test_only_a_misleading_cron_step_gets_a_warning(rig, caplog):
+    for minutes in (15, 45):
+        await rig.client.schedules.put(f"every-{minutes}", "mail", cron=f"*/{minutes} * * * *")
+    [warning] = caplog.messages
+    assert "'every-45': `*/45` does not mean" in warning

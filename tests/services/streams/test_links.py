@@ -1,7 +1,9 @@
 """Heartbeats, waits, watches, chunks and the window, between the SDK and a served peer."""
 
 import asyncio
+import math
 from contextlib import nullcontext
+from unittest.mock import Mock
 
 import grpc
 import pytest
@@ -10,7 +12,8 @@ from gaia.task.v1 import task_pb2
 from gaia.task.v1.task_pb2_grpc import TaskServiceStub
 
 from gaia_grpc.client import Client
-from gaia_grpc.client._failover import _stream, _unary, _window
+from gaia_grpc.client._failover import _link, _stream, _supervisor, _unary, _window
+from gaia_grpc.client.channels import PeerSet
 from gaia_grpc.client.retry import Next
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.errors import OutcomeUnknownError, UnauthenticatedError, UnavailableError
@@ -54,6 +57,76 @@ async def test_a_link_pings_only_for_an_overdue_attempt():
         await eventually(lambda: link.pinged_s is None)
         assert link._judge(link.heartbeat_s + 3600) == float("inf")
         assert link.pinged_s is None
+
+
+@pytest.mark.parametrize(
+    ("has_stream", "is_balancer"), [(True, True), (False, False), (False, True)]
+)
+async def test_a_long_poll_pings_often_only_without_a_stream_behind_a_balancer(
+    monkeypatch, has_stream, is_balancer
+):
+    monkeypatch.setattr(PeerSet, "may_be_balancer", lambda *_: is_balancer)
+    monkeypatch.setattr(_link.Link, "ping", ping := Mock())
+    async with serve_peer() as peer, streaming(peer, attempt_timeout=300) as client:
+        [link] = client.connection._supervisor._links
+        await client.locks.acquire("a", owner="first")
+        waiting = asyncio.create_task(client.locks.acquire("a", owner="second", wait=60))
+        await eventually(lambda: bool(link.attempts))
+        link.is_refused, link.heartbeat_s = not has_stream, asyncio.get_running_loop().time() + 10
+        ping.reset_mock()
+        link._judge(link.heartbeat_s + _link.MAX_PATIENCE_S / 2)
+        assert ping.called == (is_balancer and not has_stream)
+        await cancel(waiting)
+
+
+async def test_a_ping_reopens_a_lost_stream():
+    """A status could come from another peer behind the same address."""
+    async with serve_peer() as peer, streaming(peer) as client:
+        [link] = client.connection._supervisor._links
+        link.stream.close()
+        await eventually(lambda: link.stream is None)
+        assert not link.is_open
+        link.ping()
+        await eventually(lambda: link.is_open)
+
+
+async def test_a_large_response_excuses_no_other_peer_on_its_connection(monkeypatch):
+    monkeypatch.setattr(_link, "MAX_PATIENCE_S", PATIENCE_S)
+    monkeypatch.setattr(_unary, "BUSY_ITERATION_S", PATIENCE_S)
+    async with serve_peer() as peer, streaming(peer) as client:
+        peer.node.set_status(node_id="other")
+        await open_stream(client.connection.with_token("token"))
+        await client.tasks.get((await client.tasks.enqueue("large", bytes(1 << 19))).task_id)
+        assert [each.is_busy for each in client.connection._supervisor._links] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("waits", "method", "has_stream", "is_moved"),
+    [
+        (True, "", True, True),
+        (False, "", True, False),
+        (True, "M", True, False),
+        (True, "", False, False),
+    ],
+    ids=["a plain long poll", "no long poll", "on a stream", "no stream for its retry"],
+)
+async def test_of_the_calls_that_may_block_heartbeats_only_a_plain_long_poll_moves_at_once(
+    monkeypatch, waits, method, has_stream, is_moved
+):
+    async with serve_peer() as peer, streaming(peer) as client:
+        supervisor, loop = client.connection._supervisor, asyncio.get_running_loop()
+        [link] = supervisor._links
+        await open_stream(client.connection.with_token("token"))
+        _, better = supervisor._links
+        attempt = _stream.Attempt(loop.create_future(), loop.time(), *[math.inf] * 3, is_large=True)
+        attempt.waits, attempt.method, better.is_open = waits, method, has_stream
+        link.add(attempt)
+        monkeypatch.setattr(_supervisor, "MAX_PATIENCE_S", 0)
+        monkeypatch.setattr(PeerSet, "shows_failure", lambda *_: False)
+        for name in ("is_silent", "is_suspect"):
+            monkeypatch.setattr(_link.Link, name, True)
+        await supervisor._move(link, better)
+        assert bool(attempt.result.done() and attempt.result.exception()) == is_moved
 
 
 async def test_a_stall_of_the_client_is_not_silence_of_the_peer():
@@ -247,6 +320,15 @@ async def test_calls_get_through_a_proxy_that_passes_no_stream_of_calls(monkeypa
         hide_others(peer)
         async with Client.connect(peer.address, attempt_timeout=0.3) as client:
             assert len({(await client.tasks.enqueue("a")).task_id for _ in range(3)}) == 3
+            async with (
+                asyncio.timeout(PATIENCE_S),
+                client.tasks.watch(task_id="t-000000000001") as watch,
+            ):
+                await watch.next()
+            assert not watch.reconnects
+            [link] = client.connection._supervisor._links
+            link.ping()
+            await eventually(lambda: link.pinged_s is None)
 
 
 @pytest.mark.slow
@@ -295,6 +377,14 @@ async def test_a_wait_that_meets_a_lost_connection_gets_a_new_stream(monkeypatch
         assert not states
         assert sum(len(each.stream.sent) for each in links if each.stream) == 1
         await cancel(waiting)
+
+
+async def test_a_call_that_meets_a_lost_connection_is_sent_without_the_stream(monkeypatch):
+    async with serve_peer() as peer, streaming(peer) as client:
+        channel = client.connection.peers.preferred.channel
+        monkeypatch.setattr(channel, "get_state", lambda **_: grpc.ChannelConnectivity.IDLE)
+        assert (await client.tasks.enqueue("a")).task_id
+        assert not merged_of(peer)
 
 
 async def read_for_ever(watch):
