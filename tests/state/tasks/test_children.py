@@ -166,6 +166,15 @@ def test_a_requeue_from_the_start_cancels_a_child_that_was_requeued_by_itself(lo
     assert log.states() == "PENDING CANCELLED"
 
 
+def test_a_filter_cancels_a_child_that_was_requeued_without_its_failed_flow(log):
+    log.spawn(flow := log.begin(), 1)
+    log.fail(child := log.take("part"), permanent=True)
+    log.fail(flow, permanent=True)
+    log.do(requeue_task={"task_id": child.task_id})
+    bulk(log, "CANCEL", task_type="part")
+    assert log.states() == "FAILED CANCELLED"
+
+
 def test_no_bulk_requeue_runs_what_was_discarded(log):
     flow_id = log.map(log.begin(), 1)
     log.map(log.take("part"), 1, task_type="flow")

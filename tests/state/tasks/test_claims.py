@@ -10,6 +10,7 @@ from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
 from tests.state.harness import Log
+from tests.state.snapshot_checks import restored, whole
 
 EVENT = task_pb2.TaskEventKind
 CLAIMED, PENDING, COMPLETED, FAILED, CANCELLED = (
@@ -260,6 +261,8 @@ def test_extending_renews_the_claim_and_stores_progress_and_checkpoint() -> None
         assert extended.claim_expire_time.ToMilliseconds() == log.now_ms + 10_000
     kept = log.task(task_id)
     assert (kept.progress, kept.checkpoint, kept.state) == (0.75, b"page 3", CLAIMED)
+    log.machine = restored(whole(log.machine))
+    assert log.task(task_id) == kept
     assert [event.kind for event in kept.history].count(
         EVENT.Value("TASK_EVENT_KIND_EXTENDED")
     ) == 3

@@ -81,3 +81,12 @@ def test_a_deletion_reads_only_the_responses_of_its_tasks_and_each_once(monkeypa
     unpack = table.unpack
     monkeypatch.setattr(table, "unpack", lambda packed: read.append(packed) or unpack(packed))
     assert (log.do(bulk_update_tasks=DELETE).bulk_update.count, len(read)) == (20, 1)
+
+
+def test_a_deletion_erases_an_error_that_is_the_only_text_of_its_task():
+    log = Log()
+    log.enqueue("private")
+    [task] = log.claim(log.register("w"))
+    log.do(fail_task=log.held(task, error="secret", permanent=True), request_id="r")
+    log.do(bulk_update_tasks=DELETE)
+    assert b"secret" not in whole(log.machine)

@@ -8,10 +8,13 @@ from gaia.access.v1.access_pb2 import ROLE_CALLER
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.memory_plan import MIB
+from gaia_grpc.state.base.work import ENTRY_US
 from gaia_grpc.state.tasks import evicted_keys
 from gaia_grpc.state.tasks.memory import RESULT_GRACE_MS
 from tests.state.access.school import School
+from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.snapshot_checks import check_frozen, check_restored, restored, whole
+from tests.state.tasks.flows import FlowLog
 from tests.state.tasks.small_queue import DAY_MS, LARGE, is_kept, memory, run, small
 from tests.support.quick_run import few
 
@@ -86,7 +89,8 @@ def test_a_new_principal_of_the_same_name_does_not_get_the_evicted_task():
     log = School(ONE)
     log.secure()
     ids = []
-    for _ in range(2):
+    for retention_s in (9_000, 60):  # the key of the first principal outlasts that of the second
+        log.do(put_task_policy={"task_type": "grade", "retention": {"seconds": retention_s}})
         log.add("app", ROLE_CALLER, task_types=["grade"])
         with log.caller("app"):
             task_id, _, existed = enqueue(log, "a")
@@ -124,6 +128,91 @@ def test_the_stats_show_how_near_the_keys_are_to_their_bound(monkeypatch):
         finish(log, session, f"key-{number}")
         assert keys_ratio(log) == pytest.approx(number / 8, abs=0.001)
     assert (keys_ratio(log) > 1, enqueue(log, "new")) == (True, "QUEUE_FULL")
+
+
+def test_the_keys_count_as_used_memory_and_a_full_queue_names_them(monkeypatch):
+    monkeypatch.setattr(evicted_keys, "BUCKET_BYTES", MIB)
+    log, session = small(ONE)
+    log.enqueue("import", payload=bytes(10 * MIB), delay_ms=DAY_MS)
+    large = {"tasks": [{"task_type": "import", "payload": bytes(5 * MIB)}]}
+    assert "keys" not in log.refuse(enqueue_tasks=large).message
+    for key in "abc":
+        finish(log, session, key)
+    assert memory(log).used_bytes // MIB == 12
+    assert "keys of evicted tasks 2 MiB" in log.refuse(enqueue_tasks=large).message
+
+
+def test_the_children_of_a_flow_leave_no_key():
+    log = FlowLog(ONE)
+    log.spawn(flow := log.begin(), 1)
+    log.complete(child := log.take("part"))
+    log.complete(flow)
+    log.do(cancel_task={"task_id": log.enqueue()})
+    assert (is_kept(log, child.task_id), keys_ratio(log)) == (False, 0)
+
+
+def test_each_key_leaves_the_memory_when_its_own_task_would_have_expired():
+    log = FlowLog(ONE)
+    log.do(put_task_policy={"task_type": "mail", "retention": {"seconds": 60}})
+    for task_type in ("grade", "mail", "other"):
+        enqueue(log, task_type, task_type=task_type)
+        log.complete(log.take(task_type))
+        log.advance(20_000)
+    both = keys_ratio(log)
+    log.advance(21_000)
+    assert keys_ratio(log) == both / 2 > 0
+    log.advance(DAY_MS - 80_000)
+    assert keys_ratio(log) == 0
+
+
+def test_keys_that_expire_together_go_within_the_work_of_each_entry(monkeypatch):
+    log, session = small(ONE)
+    for key in "abc":
+        finish(log, session, key)
+    run(log, session, b"")
+    one = keys_ratio(log) / 3
+    monkeypatch.setattr(evicted_keys, "BUCKETS_PER_TIMER", 1)
+    monkeypatch.setattr(evicted_keys, "BUCKET_US", ENTRY_US)
+    log.advance(DAY_MS - 1_000)
+    log.now_ms += 2_000
+    check_unchanged_by(log, "advance_time")
+    assert keys_ratio(log) == pytest.approx(2 * one)
+
+
+def test_the_key_of_a_task_of_level_32_lasts_from_its_end_and_not_from_its_enqueue():
+    log, _ = small(ONE, level=32)
+    first = enqueue(log, "a")[0]
+    log.advance(10 * DAY_MS)
+    log.complete(log.claim(session := log.register("late"))[0])
+    log.do(raise_feature_level={"level": 33})
+    second = finish(log, session, "b")
+    assert (is_kept(log, first), enqueue(log, "a")[0]) == (False, first)
+    assert enqueue(log, "b")[0] == second
+
+
+def test_a_key_that_two_evicted_tasks_had_returns_the_newer_one():
+    log, session = small(ONE)
+    finish(log, session, "a")
+    run(log, session, b"")
+    body = {"tasks": [{"task_type": "grade", "idempotency_key": "a"}], "ensure": True}
+    [newer] = log.do(enqueue_tasks=body).tasks.tasks
+    log.enqueue()
+    for _ in range(2):
+        end_a_task(log, session, "fail")
+    assert not is_kept(log, newer.task_id)
+    assert enqueue(log, "a") == (newer.task_id, task_pb2.TASK_STATE_FAILED, True)
+
+
+def test_an_evicted_task_is_returned_with_its_type_affinity_and_school():
+    log, _ = small(ONE)
+    log.do(put_school={"school_id": "oak"})
+    spec = {"task_type": "grade", "affinity": "math", "idempotency_key": "a"}
+    [first] = log.do(enqueue_tasks={"tasks": [spec]}, school_id="oak").tasks.tasks
+    for each in (first.task_id, log.enqueue()):
+        log.do(cancel_task={"task_id": each})
+    [task] = log.do(enqueue_tasks={"tasks": [spec]}, school_id="oak").tasks.tasks
+    assert (task.task_id, is_kept(log, task.task_id)) == (first.task_id, False)
+    assert (task.task_type, task.affinity, task.school_id) == ("grade", "math", "oak")
 
 
 def test_a_schedule_runs_while_keys_are_refused_and_leaves_none(monkeypatch):

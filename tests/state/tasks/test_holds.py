@@ -6,6 +6,7 @@ from collections import Counter
 import pytest
 from gaia.task.v1 import task_pb2
 
+from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
 
@@ -100,6 +101,38 @@ def test_a_hold_books_no_estimate_and_pauses_no_limit():
     hold(log, *log.claim(worker))
     assert log.stats().usage_total.cost_micros == 0
     assert [each.task_id for each in log.claim(worker)] == [other]
+
+
+def test_a_hold_books_what_the_attempt_has_used():
+    log, worker, _ = begin()
+    [task] = log.claim(worker)
+    log.do(release_task=log.held(task, hold_reason=REASON, usage={"cost_micros": 7}))
+    assert log.stats().usage_total.cost_micros == 7
+
+
+@pytest.mark.parametrize("is_queued", [False, True])
+@pytest.mark.parametrize("is_held", [False, True])
+def test_a_hold_frees_its_slot_for_a_waiting_claim_as_a_completion_does(is_held, is_queued):
+    log = Log()
+    worker = log.register("w")
+    waiter, first = log.wait(worker, task_types=["grade"]), log.enqueue("chat")
+    [task] = log.claim(worker)
+    other = log.enqueue("grade") if is_queued else ""
+    hold(log, task) if is_held else log.complete(task)
+    other = other or log.enqueue("grade")
+    assert (task.task_id, [each.task_id for each in log.waited(waiter).tasks]) == (first, [other])
+
+
+def test_the_explanation_of_a_held_task_says_when_a_worker_tries_it_again():
+    log, worker, chat = begin()
+    hold(log, *log.claim(worker))
+    assert "a worker tries it again in 1.0 s" in explanation(log, chat)
+
+
+def test_a_snapshot_that_has_begun_has_the_hold_of_a_task_that_is_cancelled():
+    log, worker, chat = begin()
+    hold(log, *log.claim(worker))
+    check_unchanged_by(log, "cancel_task", task_id=chat)
 
 
 def test_a_long_hold_gains_no_priority():

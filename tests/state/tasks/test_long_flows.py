@@ -131,6 +131,30 @@ def test_a_backlog_of_messages_wakes_a_flow_once():
     assert [state_after("second"), state_after("third")] == ["BLOCKED"] * 2
 
 
+def test_a_backlog_that_no_wait_has_read_wakes_a_flow_once_and_hides_no_signal():
+    log = WaitLog()
+
+    def state_after(**names):
+        log.do(send_signal={"task_id": flow_id, "value": b"1", **names})
+        return log.state(flow_id)
+
+    flow_id = log.waiting_flow()
+    assert state_after(mailbox="chat", message_id="first") == "PENDING"
+    log.suspend(log.take("flow"))
+    assert state_after(mailbox="chat", message_id="second") == "BLOCKED"
+    assert state_after(signal="chat") == "PENDING"
+
+
+@pytest.mark.parametrize("has_dependency", [False, True])
+def test_a_signal_before_the_first_run_costs_no_further_run(has_dependency):
+    log = WaitLog()
+    first = log.enqueue("first")
+    log.send(log.enqueue("flow", depends_on=[first] * has_dependency), signal="early")
+    log.complete(log.take("first"))
+    log.add_wait(flow := log.take("flow"))
+    assert log.suspend(flow) == "BLOCKED"
+
+
 def test_a_later_end_of_a_map_does_not_hide_that_of_a_wait(log):
     log.add_wait(flow := log.begin())
     start_map(log, flow, "short")

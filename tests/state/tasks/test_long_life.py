@@ -18,6 +18,7 @@ import pytest
 from gaia_grpc.common.task_parts import ROUND_MS
 from gaia_grpc.state.base.commands import LONG_LIFE_LEVEL
 from gaia_grpc.state.base.sweep import STEP_MS
+from gaia_grpc.state.base.work import ENTRY_US
 from gaia_grpc.state.tasks import earlier_output, memory
 from gaia_grpc.state.tasks.record import task_number_of
 from tests.state.alerts.answering import change_setting
@@ -92,6 +93,23 @@ def test_a_policy_without_retries_reaches_a_running_attempt(is_lost):
     put_policy(log, max_retries=0)
     log.advance(3 * DAY_MS) if is_lost else log.fail(flow)
     assert log.state(flow.task_id) == "FAILED"
+
+
+def test_a_policy_without_retries_spares_no_second_loss():
+    log = RoundLog(("task.claim_timeout", "7d"))
+    flow, _other = log.begin(), log.begin()
+    log.advance(3 * DAY_MS)
+    assert len(log.claim(log.register("next", capacity=2), 2)) == 2
+    put_policy(log, max_retries=0)
+    log.advance(3 * DAY_MS)
+    assert log.state(flow.task_id) == "FAILED"
+
+
+def test_a_snapshot_that_has_begun_has_the_retries_as_they_were_before_the_attempt_ended():
+    log = RoundLog()
+    flow = log.begin()
+    put_policy(log, max_retries=8)
+    check_unchanged_by(log, "fail_task", **log.held(flow, error="boom"))
 
 
 @pytest.mark.parametrize("seed", few(range(40), 4))
@@ -245,6 +263,61 @@ def test_the_output_that_level_32_has_stored_expires_only_after_the_upgrade():
     assert size_of(log, flow) == 0
 
 
+def test_level_32_keeps_old_output_when_a_round_ends():
+    log = RoundLog(("task.retention", "80s"), ("task.claim_timeout", "1d"), level=32)
+    write(log, flow := log.begin(), 0, b"About ice")
+    flow = log.next_round(flow)
+    log.advance(100_000)
+    log.end_round(flow)
+    assert read(log, flow).data == b"About ice"
+
+
+@pytest.mark.parametrize("change", ["setting", "deleted policy", "policy and restart"])
+def test_a_shorter_retention_reaches_the_output_of_an_idle_chat(change):
+    log = RoundLog(("task.retention", "80s" if change == "deleted policy" else "1d"))
+    if change == "deleted policy":
+        put_policy(log, retention={"seconds": 9_000})
+    chat = idle_chat(log, b"About ice")
+    if change == "setting":
+        change_setting(log, "task.retention", "80s")
+    elif change == "deleted policy":
+        log.do(delete_task_policy={"task_type": "flow"})
+    else:
+        put_policy(log, retention={"seconds": 80})
+        log.machine = restored(whole(log.machine))
+    log.advance(80_000 + STEP_MS)
+    assert read(log, chat).data == b""
+
+
+def test_a_chat_that_is_claimed_again_keeps_its_expired_output():
+    log = RoundLog(("task.retention", "80s"), ("task.claim_timeout", "1d"))
+    write(log, flow := log.begin(), 0, b"About ice")
+    flow = log.next_round(flow)
+    log.advance(100_000)
+    assert read(log, flow).data == b"About ice"
+
+
+def test_outputs_that_expire_together_go_within_the_work_of_each_entry(monkeypatch):
+    monkeypatch.setattr(earlier_output, "TASKS_PER_TIMER", 1)
+    monkeypatch.setattr(earlier_output, "DROP_US", ENTRY_US)
+    log = RoundLog(("task.retention", "80s"))
+    chats = [log.begin() for _ in range(3)]
+    for each in chats:
+        write(log, each, 0, b"x")
+        log.end_round(each)
+    log.advance(79_000)
+    log.now_ms += 2 * STEP_MS
+    for left in (2, 1, 0):
+        log.do(advance_time={})
+        assert sum(size_of(log, each) for each in chats) == left
+
+
+def test_a_snapshot_that_has_begun_has_the_output_as_it_was_before_the_round_ended():
+    log = RoundLog()
+    write(log, flow := log.next_round(log.begin()), 0, b"About ice")
+    check_unchanged_by(log, "continue_as_new", **log.held(flow))
+
+
 # --- a full queue
 
 
@@ -303,8 +376,38 @@ def test_a_call_that_needs_very_many_outputs_gets_in_by_its_retries(monkeypatch)
     assert not enqueue_refusal(log, 400_000)
 
 
+def test_children_that_need_very_many_outputs_get_in_by_their_retries(monkeypatch):
+    monkeypatch.setattr(memory, "MAX_DROPS", 2)
+    log = RoundLog(SMALL)
+    for _ in range(4):
+        idle_chat(log, bytes(100_000))
+    flow = log.begin()
+    log.enqueue("import", payload=bytes(14_600_000))
+    assert [log.spawn(flow, 1, payload=bytes(3_100_000)) for _ in range(2)] == ["QUEUE_FULL", ""]
+
+
 def test_a_full_queue_of_level_32_keeps_that_output():
     log = RoundLog(SMALL, level=32)
     chat = idle_chat(log, bytes(500_000))
     fill(log, "import")
     assert size_of(log, chat) == 500_000
+
+
+def test_a_large_call_gets_the_room_of_as_many_outputs_as_it_needs():
+    log = RoundLog(SMALL)
+    chats = [idle_chat(log, bytes(500_000)) for _ in range(6)]
+    log.enqueue("import", payload=bytes(12_000_000))
+    assert "unfinished tasks use" in enqueue_refusal(log, 4_000_000)
+    assert not enqueue_refusal(log, 2_400_000)
+    assert [size_of(log, each) for each in chats] == [0] * 5 + [500_000]
+    assert {at.kind: at.total for at in log.stats().evictions if at.total} == {"output": 5}
+
+
+def test_a_type_that_holds_little_needs_room_only_within_the_whole_bound():
+    log = RoundLog(SMALL)
+    chat = idle_chat(log, bytes(500_000))
+    log.enqueue("import", payload=bytes(13_400_000))
+    for number in range(8):
+        assert size_of(log, chat) == 500_000
+        log.enqueue(f"small-{number}", payload=bytes(400_000))
+    assert size_of(log, chat) == 0

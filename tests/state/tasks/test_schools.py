@@ -2,6 +2,7 @@
 
 import pytest
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, TASK_SCHOOL_LEVEL
 from gaia_grpc.state.tasks.pending_index import PendingIndex
 from tests.state.harness import Log
 from tests.state.snapshot_checks import restored, whole
@@ -86,3 +87,11 @@ def test_a_claim_costs_the_same_beside_any_number_of_paused_types(monkeypatch):
     monkeypatch.setattr(PendingIndex, "_first", counted)
     assert ids(log.claim(log.register("w"))) == [free]
     assert lengths == [1, 1]
+
+
+def test_a_retry_finds_its_task_although_an_older_task_without_a_school_has_the_key():
+    log = with_schools(level=TASK_SCHOOL_LEVEL - 1)
+    old = enqueue(log, "", idempotency_key="k", payload=b"old")
+    log.do(raise_feature_level={"level": FEATURE_LEVEL})
+    first, retry = (enqueue(log, "oak", idempotency_key="k", payload=b"new") for _ in range(2))
+    assert old != first == retry

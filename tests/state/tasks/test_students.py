@@ -9,6 +9,7 @@ from gaia_grpc.state.base.commands import STUDENT_TASKS_LEVEL
 from gaia_grpc.state.base.work import ENTRY_US
 from gaia_grpc.state.spanning import student_export
 from gaia_grpc.state.tasks import bulk as bulk_actions
+from gaia_grpc.state.tasks import forgetting
 from gaia_grpc.state.tasks.memory import STUDENT_BYTES
 from gaia_grpc.state.tasks.record import CANCELLED
 from tests.state.access.school import with_class
@@ -147,6 +148,36 @@ def test_her_own_dependents_become_no_dead_letters_and_those_of_others_fail():
     assert (log.states(), log.stats().dead_letters_total) == ("FAILED", 1)
 
 
+def test_a_completed_flow_stays_completed_while_its_children_are_deleted(monkeypatch):
+    monkeypatch.setattr(forgetting, "DELETE_US", ENTRY_US)
+    log = FlowLog()
+    log.spawn(flow := log.begin(student_id=ANA), 1)
+    log.complete(log.take("part")), log.complete(flow)
+    forget(log)
+    assert log.states() == "COMPLETED"
+
+
+def test_the_disks_are_cleaned_also_if_a_full_queue_evicts_each_cancelled_task(monkeypatch):
+    monkeypatch.setattr(forgetting, "DELETE_US", ENTRY_US)
+    log = FlowLog(("task.max_finished", "2"))
+    log.spawn(flow := log.begin(), 2)
+    for each in log.children(flow.task_id).tasks:  # their flow still needs them
+        log.do(cancel_task={"task_id": each.task_id})
+    log.enqueue(student_id=ANA), log.enqueue(student_id=ANA)
+    forget(log)
+    log.do(advance_time={})
+    assert {at.kind: at.total for at in log.stats().evictions if at.total} == {"cancelled": 2}
+    assert log.machine.deletion_index == log.machine.applied_index
+
+
+def test_text_for_another_task_causes_no_further_cleaning():
+    log = FlowLog()
+    _, other = log.begin(student_id=ANA), log.begin()
+    forget(log)
+    log.do(write_output=log.held(other, data=b"x"))
+    assert log.machine.deletion_index < log.machine.applied_index
+
+
 LATE_CALLS = {
     "write_output": {"data": b"x"},
     "extend_claim": {"checkpoint": b"x"},
@@ -190,6 +221,24 @@ def test_types_without_a_student_are_listed_until_their_policy_declares_them():
         assert deletion(log).uncertain_tasks.unnamed_task_types == types
         log.do(put_task_policy={"task_type": types[0], "no_student_data": True})
     assert not deletion(log).HasField("uncertain_tasks")
+
+
+def test_a_type_is_still_listed_after_its_other_tasks_were_deleted_with_their_student():
+    log = FlowLog()
+    log.enqueue("chat", student_id=ANA), log.enqueue("chat")
+    forget(log)
+    assert deletion(log).uncertain_tasks.unnamed_task_types == ["chat"]
+
+
+def test_a_child_that_has_outlived_its_flow_is_listed_by_its_own_type_and_can_be_deleted():
+    log = FlowLog()
+    log.do(put_task_policy={"task_type": "flow", "retention": {"seconds": 1}})
+    log.spawn(flow := log.begin(), 1)
+    log.do(add_wait=log.held(flow, sleep="pause", duration_ms=60_000))
+    log.complete(log.take("part"), result=b"a secret"), log.complete(flow)
+    log.advance(MINUTE["seconds"] * 1_000)
+    assert deletion(log).uncertain_tasks.unnamed_task_types == ["part"]
+    assert bulk(log, "DELETE", task_type="part")[0] == (1, 0)
 
 
 @pytest.mark.parametrize(("student_id", "types"), [("", [WAIT_TYPE]), (BEN, [])])
@@ -236,6 +285,7 @@ def test_a_school_reaches_its_own_tasks_and_those_of_no_school_unless_the_id_is_
     rosters, reached, uncertain
 ):
     log, tasks = two_schools(*rosters)
+    assert listed(log, student_id=ANA) == [*tasks.values()]
     assert listed(log, "oak", student_id=ANA) == [tasks["oak"], tasks["none"]]
     data = export(log, ANA, school_id="oak")
     assert [each.task_id for each in data.tasks] == [tasks[each] for each in reached]
@@ -265,6 +315,7 @@ def test_a_reader_neither_sees_nor_selects_a_student():
                 assert ('"ana"' in str(school.ask(**{name: body}))) == sees, name
             refusal = school.query(list_tasks={"student_id": "ana"}).refusal
             assert refusal.reason == ("" if sees else "ROLE")
+            assert listed(school, newer_than=MINUTE) == [task_id]
 
 
 def test_the_export_has_every_text_whatever_the_size_of_its_pages(monkeypatch):
@@ -312,6 +363,26 @@ def test_a_lookup_by_student_examines_no_other_task(monkeypatch):
     count = log.ask(count_tasks=body).count_tasks
     step = log.do(bulk_update_tasks=body).bulk_update
     assert [(each.count, each.next_page_token) for each in (count, step)] == [(1, "")] * 2
+
+
+@pytest.mark.parametrize("examined", [1, 2, 1_000])
+def test_a_dry_run_counts_each_dependent_of_a_students_tasks_once(monkeypatch, examined):
+    monkeypatch.setattr(bulk_actions, "MAX_EXAMINED", examined)
+    log = FlowLog()
+    first = log.enqueue(student_id=ANA)
+    early = log.enqueue(depends_on=[first])
+    second = log.enqueue(student_id=ANA)
+    log.enqueue(depends_on=[log.enqueue(depends_on=[early, second])])
+    counted, steps = bulk(log, "CANCEL", student_id=ANA)
+    assert counted == sums(steps) == (2, 3)
+
+
+def test_a_list_by_student_also_applies_the_other_filters():
+    log = FlowLog()
+    essay = log.enqueue("essay", student_id=ANA)
+    log.enqueue("chat", student_id=ANA, idempotency_key="k")
+    assert listed(log, student_id=ANA, task_type="essay") == [essay]
+    assert listed(log, student_id=BEN, idempotency_key="k") == []
 
 
 def counted_by_scan(log, student_id, monkeypatch):
@@ -369,6 +440,13 @@ def test_a_list_has_the_filters_of_a_bulk_action():
         assert log.ask(list_tasks=wanted).list_tasks.filters_applied
 
 
+def test_ages_that_no_task_can_have_are_refused():
+    log, ages = FlowLog(), {"older_than": MINUTE, "newer_than": MINUTE}
+    assert log.query(list_tasks=ages).refusal.field == "newer_than"
+    body = {"action": "BULK_ACTION_CANCEL", "filter": ages}
+    assert log.refuse(bulk_update_tasks=body).field == "filter.newer_than"
+
+
 def test_the_student_counts_towards_the_memory_of_a_task_and_of_its_children():
     sizes = []
     for student_id in ("", ANA):
@@ -388,3 +466,10 @@ def test_below_its_level_a_deletion_keeps_schedules_and_a_task_has_no_student():
     before = whole(log.machine).count(ANA.encode())
     assert [field.name for field, _ in forget(log).ListFields()] == ["compact_through_index"]
     assert (log.task(task_id).student_id, whole(log.machine).count(ANA.encode())) == ("", before)
+
+
+def test_below_its_level_a_filter_with_only_a_student_is_empty_and_cancels_nothing():
+    log = FlowLog(level=STUDENT_TASKS_LEVEL - 1)
+    log.enqueue()
+    body = {"action": "BULK_ACTION_CANCEL", "filter": {"student_id": ANA}}
+    assert "the filter is empty" in log.refuse(bulk_update_tasks=body).message

@@ -95,7 +95,7 @@ def test_the_end_of_another_claim_makes_no_room_for_a_second_suspect():
     assert log.claim(session) == []
 
 
-@pytest.mark.parametrize("end", ["failure", "suspension", "requeue"])
+@pytest.mark.parametrize("end", ["failure", "suspension", "hold", "requeue"])
 def test_a_task_is_no_suspect_after_its_worker_has_survived_it_or_after_a_requeue(end):
     log = Log()
     ids = suspects(log, 2)
@@ -105,6 +105,9 @@ def test_a_task_is_no_suspect_after_its_worker_has_survived_it_or_after_a_requeu
         log.fail(first, retry_delay_ms=0)
     elif end == "suspension":
         log.do(release_task=log.held(first, wait_for_children=True))
+    elif end == "hold":
+        log.do(release_task=log.held(first, hold_reason="other steps"))
+        log.advance(1_000)
     else:
         log.do(cancel_task={"task_id": first.task_id})
         log.do(requeue_task={"task_id": first.task_id})
