@@ -196,3 +196,8 @@ def test_a_forked_child_does_not_wait_behind_the_attempts_of_its_parent(fork_wit
     fork_with(wrapper)
     wrapper.connect()
     assert (connect.called, queue.connect.called) == (True, False)
+
+
+def test_a_program_without_django_forks_without_an_error(monkeypatch):
+    monkeypatch.delitem(sys.modules, "django.db", raising=False)
+    _forget_connections()

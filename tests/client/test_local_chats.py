@@ -108,6 +108,18 @@ async def test_a_mistake_in_a_chat_is_named(mistake, error, text):
         await wrong.local(None, signals={tutor: ["ice"]})
 
 
+async def test_a_reply_or_a_read_after_the_flow_is_refused():
+    @App().flow("keeping")
+    async def keeping(_: None) -> None:
+        turns.append(await tutor.next(timeout=DAY_S))
+
+    turns = []
+    await keeping.local(None, signals={tutor: ["ice"]})
+    for call in (turns[0].reply(answer, "ice"), tutor.next(timeout=DAY_S)):
+        with pytest.raises(Fail, match=r"only in a function of @app\.flow"):
+            await call
+
+
 @pytest.mark.parametrize("wait", [lambda: inbox.next(timeout=1), lambda: sleep("nap", 1)])
 async def test_a_task_that_waits_is_told_to_be_a_flow(wait):
     @App().task("waiting")
