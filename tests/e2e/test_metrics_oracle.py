@@ -31,10 +31,12 @@ from tests.e2e.support import report
 from tests.state.metrics.plain_metrics import Key, PlainMetrics
 from tests.support.metric_answers import assert_figures
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
-EXAMPLES = 200 if IS_LONG else 5
-TIMEOUT_S = 3_600 if IS_LONG else 300
+EXAMPLES = 25 if IS_LONG else 5
+"""For one cluster. Each example compares the whole log, and each restart replays it."""
+TIMEOUT_S = 1_800 if IS_LONG else 300
 PHASES = [Phase.generate, Phase.shrink] if IS_LONG else [Phase.generate]
 """The search for a smaller example of a failure would take too long for a test."""
 WINDOW_MS = 1_000
@@ -280,8 +282,9 @@ async def follow(cluster: Cluster, steps: list[Any]) -> None:
 
 
 @pytest.mark.timeout(TIMEOUT_S)
+@pytest.mark.parametrize("repetition", few(range(8), 1))
 def test_metrics_windows_and_history_are_an_oracles_over_failovers(
-    gaia_cluster: MakeCluster,
+    gaia_cluster: MakeCluster, repetition: int
 ) -> None:
     cluster = gaia_cluster(3, settings=SETTINGS)
 
