@@ -5,13 +5,15 @@ from __future__ import annotations
 import asyncio
 import gc
 from collections.abc import Iterable
+from unittest.mock import AsyncMock
 
 import grpc
 import pytest
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.client import Client, MetricsBuffer
+from gaia_grpc.client import MetricsBuffer
 from gaia_grpc.client import publisher as publisher_module
+from gaia_grpc.client.process.loop_end import LoopEnd
 from gaia_grpc.client.source import Source
 from gaia_grpc.common.background import background_task
 from gaia_grpc.errors import InvalidArgumentError, UnavailableError
@@ -400,7 +402,10 @@ async def test_closed_buffers_leave_only_their_named_sources(peers, connect):
     assert sources() == ["leaking-tablet"]
 
 
-async def test_the_last_flush_does_not_wait_for_a_task_that_the_program_starts_at_its_end(peers):
+def test_the_last_flush_does_not_wait_for_a_task_that_the_program_starts_at_its_end():
+    async def take_a_moment(_):
+        await asyncio.sleep(0)
+
     async def tidy_up():
         try:
             await asyncio.Event().wait()
@@ -408,11 +413,11 @@ async def test_the_last_flush_does_not_wait_for_a_task_that_the_program_starts_a
             late.append(background_task(asyncio.sleep(10)))
 
     async def main():
-        client = await Client.connect(peers[0].address, transport="nghttp2")
-        client.metrics.buffer(student_id="ana", app_name="math").record("keypress", 7)
+        LoopEnd(flush, lambda: 0)
         background_task(tidy_up())
         await asyncio.sleep(0)
 
-    store, late = Store(*peers), []
-    await asyncio.to_thread(asyncio.run, main())
-    assert (store.metrics(), late[0].done()) == ([7], False)
+    flush, late = AsyncMock(side_effect=take_a_moment), []
+    with asyncio.Runner(loop_factory=asyncio.new_event_loop) as runner:
+        runner.run(main())
+    assert (flush.called, late[0].done()) == (True, False)

@@ -4,6 +4,7 @@ import asyncio
 import json
 import random
 from contextlib import suppress
+from functools import partial
 from itertools import count, pairwise
 
 import pytest
@@ -81,6 +82,20 @@ async def test_changed_words_and_a_journal_without_places_lose_no_output():
         del each["spans"]
     store["checkpoint"] = "".join(json.dumps(each) + "\n" for each in lines).encode()
     assert await output_with("1:") == "1:bbaaa"
+
+
+@in_virtual_time
+async def test_a_step_that_new_code_lets_finish_does_not_repeat_its_old_words():
+    async def body(word, timeout_s):
+        with suppress(TimeoutError):
+            await asyncio.wait_for(step("answer", lambda: say(word, pause_s=5)), timeout_s)
+        await sleep("pause", 100)
+
+    store = {}
+    for word, timeout_s in (("old", 1), ("new", None)):
+        with pytest.raises(_Suspend):
+            await run_once(partial(body, word, timeout_s), store)
+    assert store["output"] == "new"
 
 
 @in_virtual_time

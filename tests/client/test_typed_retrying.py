@@ -206,3 +206,7 @@ async def test_there_is_no_next_try_once_a_step_inside_has_followed_the_failure(
 def test_a_wrong_argument_is_refused(function, options, text):
     with pytest.raises(Fail, match=text):
         retrying(function, **options)
+
+
+async def test_outside_a_task_a_step_without_retrying_only_calls_its_function():
+    assert await step("count", len, "ice") == 3

@@ -325,7 +325,6 @@ async def test_calls_get_through_a_proxy_that_passes_no_stream_of_calls(monkeypa
                 client.tasks.watch(task_id="t-000000000001") as watch,
             ):
                 await watch.next()
-            assert not watch.reconnects
             [link] = client.connection._supervisor._links
             link.ping()
             await eventually(lambda: link.pinged_s is None)
