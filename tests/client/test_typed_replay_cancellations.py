@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 
 from gaia_grpc.app import After, App, retrying, sleep, step
-from gaia_grpc.client import Fail, Release, current_job
+from gaia_grpc.client import Fail, current_job
 from gaia_grpc.client._typed.replay import _open_waits
 from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client._typed.stand_ins._local import LocalChildren
@@ -153,17 +153,33 @@ async def test_a_stopping_worker_does_not_wait_for_the_turn_of_a_stored_step():
 
 
 @in_virtual_time
-async def test_a_function_that_returns_early_because_its_worker_stops_is_not_held():
+async def test_a_replay_writes_the_words_of_a_step_that_has_timed_out():
     async def body():
-        with suppress(asyncio.CancelledError):
-            with suppress(TimeoutError):
-                await asyncio.wait_for(step("look-up", asyncio.sleep, 600), 5)
-            await flow.sequence("a sleep:w")()
+        with suppress(TimeoutError):
+            await asyncio.wait_for(step("answer", say, "About", pause_s=5), 1)
+        await sleep("pause", 1)
 
-    await (flow := Flow()).begin(body)
-    with pytest.raises(Release) as ending:
-        await run_once(body, flow.store, stop_after_s=1)
-    assert ending.type is Release
+    await attempt(body, store := {})
+    assert store["output"] == "About"
+
+
+@in_virtual_time
+async def test_a_sleep_that_has_ended_but_awaits_its_turn_can_still_be_cancelled():
+    async def remind():
+        returned.append(await sleep("limit", 100))
+
+    async def body(is_replay):
+        first = in_background(10 * is_replay, partial(step, "first", asyncio.sleep, 20))
+        limit = asyncio.create_task(remind())
+        await asyncio.sleep(1)
+        if is_replay:
+            limit.cancel()
+        await asyncio.wait([first, limit])
+
+    returned = []
+    await (flow := Flow()).begin(partial(body, False))
+    await attempt(partial(body, True), flow.store)
+    assert returned == []
 
 
 @in_virtual_time
@@ -334,3 +350,37 @@ async def test_a_finished_run_is_freed_without_the_garbage_collector():
         assert runs[0]() is None
     finally:
         gc.enable()
+
+
+async def await_cancelled_helper(calls):
+    calls.append("ask")
+    helper = asyncio.create_task(asyncio.sleep(60))
+    helper.cancel()
+    await helper
+
+
+@pytest.mark.parametrize("place", ["the function", "a branch", "a step"])
+@in_virtual_time
+async def test_a_cancellation_that_a_step_raises_by_itself_is_replayed_at_once(place):
+    async def body():
+        ask = partial(step, "ask", partial(await_cancelled_helper, flow.calls))
+        call = step("outer", ask) if place == "a step" else ask()
+        with pytest.raises(asyncio.CancelledError):
+            await (asyncio.gather(call) if place == "a branch" else call)
+        await flow.sequence("next sleep:pause")()
+
+    flow = Flow()
+    async with asyncio.timeout(1):
+        await attempt(body, flow.store)
+    assert flow.calls == ["ask", "next"]
+
+
+@pytest.mark.parametrize("is_nested", [False, True])
+@in_virtual_time
+async def test_a_retry_repeats_a_step_whose_own_cancellation_has_ended_the_attempt(is_nested):
+    calls, store = [], {}
+    ask = partial(step, "ask", partial(await_cancelled_helper, calls))
+    for _ in range(2):
+        with pytest.raises(asyncio.CancelledError):
+            await attempt(partial(step, "outer", ask) if is_nested else ask, store)
+    assert calls == ["ask"] * 2

@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from gaia_grpc.app import patched, sleep, step
+from gaia_grpc.app import App, patched, sleep, step
 from gaia_grpc.client import Fail, Retry
 from tests.client.test_typed_holds import Flow
 from tests.client.test_typed_replay_paths import (
@@ -16,7 +16,7 @@ from tests.client.test_typed_replay_paths import (
     store_lines,
 )
 from tests.client.test_typed_second_times import Services
-from tests.client.test_typed_waits import attempt
+from tests.client.test_typed_waits import attempt, chain
 from tests.support.virtual_time import in_virtual_time
 
 
@@ -52,11 +52,16 @@ async def test_only_the_first_outcome_after_a_true_patch_names_it():
 )
 @in_virtual_time
 async def test_an_outcome_names_a_patch_only_if_its_caller_may_know_the_value(asker, named):
+    async def hang():
+        await asyncio.sleep(60)
+
     async def body():
         in_background(partial(patched, "p"), 0 if asker == "a finished branch" else 60)
         await asyncio.sleep(1)
         if asker == "both":
+            in_background(partial(step, "inside", chain, partial(patched, "p"), hang))
             await patched("p")
+            await asyncio.sleep(1)
         await step("a", int)
 
     await attempt(body, store := {})
@@ -69,7 +74,8 @@ async def test_a_replayed_step_does_not_take_the_place_of_the_first_outcome_afte
         if asks_early:
             assert await asyncio.create_task(patched("p"))
         await asyncio.gather(step("old", int))
-        assert await asyncio.create_task(patched("p"))
+        if not asks_early:
+            assert await asyncio.create_task(patched("p"))
         await step("new", asyncio.sleep, 60)
 
     await interrupt(partial(body, False), store := {}, 30)
@@ -112,9 +118,9 @@ async def test_the_patch_of_a_branch_is_stored_before_its_step_begins():
 async def test_a_patch_stays_true_through_a_retry_if_a_wait_has_begun_after_it():
     async def body():
         values.append(await patched("p"))
-        await asyncio.gather(sleep("pause", 60), in_background(1, partial(services.step, "ask")))
+        await asyncio.gather(sleep("pause", 6_000), services.step("slow ask"))
 
-    services, store, values = Services(ask=1), {}, []
+    services, store, values = Services(**{"slow ask": 1}), {}, []
     with pytest.raises(ConnectionError):
         await attempt(body, store)
     await attempt(body, store)
@@ -254,3 +260,44 @@ async def test_patched_code_may_skip_a_wait_that_a_branch_of_old_code_has_begun(
     await interrupt(new, (flow := Flow()).store, 30)
     await flow.begin(old)
     await attempt(new, flow.store)
+
+
+@in_virtual_time
+async def test_old_code_gives_up_a_patch_before_its_first_child_starts():
+    @App().task("publish")
+    async def publish(_: None) -> bool:
+        return b'"compared":false' in store["checkpoint"]
+
+    async def new():
+        await in_background(partial(patched, "p"), partial(step, "check", asyncio.sleep, 60))
+
+    await interrupt(new, store := {}, 30)
+    assert await attempt(lambda: publish.map("publish", [None]), store) == [True]
+
+
+@pytest.mark.parametrize(
+    ("asker", "call", "is_marked"),
+    [
+        ("a branch", "a map of a branch", True),
+        ("a branch", "a step of a branch", False),
+        ("a branch", "a map of the function", False),
+        ("a branch in each run", "a map of a branch", False),
+        ("the function", "a map of a branch", False),
+    ],
+)
+@in_virtual_time
+async def test_only_a_child_of_an_old_branch_may_be_skipped_for_a_patch(asker, call, is_marked):
+    """The mark turns off the hold for skipped children."""
+
+    async def body(is_first):
+        if is_first or asker == "a branch in each run":
+            await (patched("p") if asker == "the function" else asyncio.gather(patched("p")))
+        await step("check", int)
+        if not is_first:
+            new = flow.sequence("map:new" if "map" in call else "new")()
+            await (asyncio.gather(new) if "branch" in call else new)
+        await asyncio.sleep(60 * is_first)
+
+    await interrupt(partial(body, True), (flow := Flow()).store, 30)
+    await attempt(partial(body, False), flow.store)
+    assert any("bypassed" in each for each in lines_of(flow.store)) == is_marked

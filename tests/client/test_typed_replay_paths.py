@@ -459,3 +459,20 @@ async def test_a_map_that_was_refused_may_get_a_new_name():
         await attempt(partial(body, "old", "b"), flow.store)
     await attempt(partial(body, "new", "b"), flow.store)
     assert flow.calls == ["b"]
+
+
+async def test_the_function_can_not_catch_the_hold_of_a_map():
+    async def body():
+        with suppress(Exception):
+            await flow.sequence("map:b")()
+        has_caught.append(True)
+
+    flow, has_caught = Flow(), []
+    await flow.begin(flow.sequence("map:a"))
+    await flow.assert_held(body, "'b' where it had called the map 'a'")
+    assert has_caught == []
+
+
+async def test_a_held_run_does_not_begin_its_wait_for_a_message():
+    await (flow := Flow()).begin(flow.sequence("a sleep:w"))
+    await flow.assert_held(partial(inbox.next, timeout=DAY), "calls the mailbox 'inbox'")

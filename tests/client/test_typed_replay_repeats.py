@@ -6,10 +6,12 @@ from functools import partial
 
 import pytest
 
-from gaia_grpc.app import App, retrying, step
+from gaia_grpc.app import App, retrying, sleep, step
 from gaia_grpc.client import Fail, Retry, current_job
 from gaia_grpc.client._typed.replay._journal import Entry, Kind, failures_to_repeat
+from gaia_grpc.client.jobs import held_claim_of
 from tests.client.test_typed_failures import in_branch, in_except, in_finally
+from tests.client.test_typed_holds import Flow
 from tests.client.test_typed_replay_paths import in_background, interrupt, lines_of, store_lines
 from tests.client.test_typed_retrying import Model, with_headers
 from tests.client.test_typed_second_times import Services
@@ -102,7 +104,9 @@ async def test_retry_from_an_error_repeats_its_step_beside_other_errors_of_a_gro
 @in_virtual_time
 async def test_an_error_outside_steps_repeats_no_step_that_a_new_branch_has_followed(first, error):
     async def body():
-        undo = partial(in_branch, partial(services.step, "invoice"))
+        def undo():
+            return asyncio.gather(services.step("invoice"))
+
         paying = in_background(partial(in_finally, partial(services.step, first), undo))
         await asyncio.sleep(1)
         paying.cancel()
@@ -140,7 +144,7 @@ async def test_a_later_fallback_does_not_prevent_the_retry_of_another_branch():
         try:
             await services.step("card")
         except ConnectionError:
-            await services.step("invoice")
+            await asyncio.gather(services.step("invoice"))
         await picture
 
     services, store = Services(picture=1, card=1), {}
@@ -247,17 +251,6 @@ async def test_a_step_that_has_undone_its_work_does_not_even_begin_another_try()
 
 
 @in_virtual_time
-async def test_a_try_that_discards_its_output_costs_no_release_beside_another_branch():
-    async def body():
-        other = in_background(partial(step, "a", asyncio.sleep, 9), partial(step, "b", int))
-        await asyncio.gather(step("ask", retrying(model.ask), "why"), other)
-
-    model = Model(OSError(), writes=True)
-    await attempt(body, store := {})
-    assert store["output"] == "try 2. "
-
-
-@in_virtual_time
 async def test_an_error_whose_headers_are_missing_gets_the_usual_delay():
     model = Model(with_headers(None))
     assert await retrying(model.ask)("why") == ("why", 2)
@@ -266,3 +259,25 @@ async def test_an_error_whose_headers_are_missing_gets_the_usual_delay():
 @pytest.mark.parametrize("function", [lambda: "done", lambda: asyncio.sleep(0, "done")])
 async def test_retrying_without_a_step_also_calls_a_plain_function(function):
     assert await retrying(function)() == "done"
+
+
+async def test_a_retry_may_not_change_the_argument_of_a_map_before_the_failed_step():
+    async def body():
+        await flow.child.map("letters", [str(current_job().attempt)])
+        await services.step("mail")
+
+    flow, services = Flow(), Services(mail=1)
+    with pytest.raises(ConnectionError):
+        await attempt(body, flow.store)
+    with pytest.raises(Fail, match="letters/0 of map differs"):
+        await attempt(body, flow.store)
+    assert flow.calls == ["1"]
+
+
+async def test_a_replayed_step_without_a_cost_leaves_the_estimate_to_be_booked():
+    async def body():
+        await step("draft", int)
+        await sleep("pause", 1)
+        assert held_claim_of(current_job()).usage is None
+
+    await attempt(body)

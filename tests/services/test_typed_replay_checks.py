@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.app import step
+from gaia_grpc.app import App, step
 from gaia_grpc.client import Fail, Retry
 from tests.services.test_changed_flows import (
     DAY_S,
@@ -49,6 +49,16 @@ async def test_a_check_replays_a_flow_without_steps_that_has_an_unread_message(s
         assert [*(await school.causes(function)).values()] == [[task_id]]
 
 
+async def test_a_check_does_not_call_a_plain_task_that_has_children(school):
+    def plain(_: None) -> None:
+        calls.append("plain")
+
+    calls, app = [], App(school.address, discover_peers=False)
+    app.task("flow")(plain)
+    await school.start(sequence())
+    assert ((await app.check()).count, calls) == (1, [])
+
+
 async def test_a_check_gives_a_flow_no_signal_that_no_worker_has_seen(school):
     async def flow(_: None) -> None:
         await step("draft", int)
@@ -63,6 +73,17 @@ async def test_a_check_gives_a_flow_no_signal_that_no_worker_has_seen(school):
     seen.clear()
     assert await school.causes(flow) == {}
     assert "good" not in seen
+
+
+async def test_a_check_stops_at_the_last_message_of_a_flow_that_has_failed_after_it(school):
+    async def flow(_: None) -> None:
+        await step("draft", int)
+        seen.append(await inbox.next(timeout=DAY_S))
+        await step("answer", [].pop)
+
+    seen = []
+    await school.start(flow, "hi", max_retries=0)
+    assert (await school.causes(flow), seen) == ({}, ["hi"])
 
 
 @pytest.mark.parametrize(

@@ -127,12 +127,16 @@ class Calls:
                     await self._hold(hold, call)
                 yield call, effects
             except asyncio.CancelledError:
-                is_new = not call.is_cancelled and self._is_cancelled_by_function(call)
+                is_raised = self._has_raised_cancellation(call, scope.order)
+                is_new = is_raised or (
+                    not call.is_cancelled and self._is_cancelled_by_function(call)
+                )
                 if is_new or call.is_cancelled:
                     self._abandon(call, group)
                 if is_new and not isinstance(self._ending.reason, Fail):  # a lost race is refused
                     call.is_cancelled = True
-                    scope.order.record(call, Kind.CANCELLED, content_of(effects))
+                    content = content_of(effects) | ({"raised": 1} if is_raised else {})
+                    scope.order.record(call, Kind.CANCELLED, content)
                     self._ending.add(call)
                     with shielded():
                         await self._take_turn(call)
@@ -180,6 +184,16 @@ class Calls:
             text = f"the step name {name!r} is used twice"
             text += WAIT_AGAIN if name.endswith("//signal") else ""
             await self._end_run(Fail(text, error_type="DuplicateStep"))
+
+    def _has_raised_cancellation(self, call: Call, order: Order) -> bool:
+        """Returns whether a step has raised `CancelledError` although nobody has cancelled it.
+
+        It does so if it awaits a cancelled task. The function may continue, so that is an outcome.
+        """
+        if call.is_wait or call.is_cancelled or call.entry or call.task.cancelling():
+            return False
+        ending = self._ending
+        return not (order.is_closed or ending.is_over or ending.reason or self._is_leaving())
 
     def _is_cancelled_by_function(self, call: Call) -> bool:
         """Returns whether later runs must see this cancellation too.
