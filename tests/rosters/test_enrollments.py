@@ -21,6 +21,7 @@ HEADS = {
     "classes": "sourcedId,title,status",
     "enrollments": "sourcedId,classSourcedId,userSourcedId,role,status,beginDate",
     "users": "sourcedId,status,enabledUser",
+    "orgs": "sourcedId",
 }
 CLASSES = "5b,A 6a,A"
 ENROLLED = (
@@ -52,7 +53,7 @@ async def test_a_student_stays_until_her_last_enrollment_ends(imports):
         for notes in ([], ["1 (ana in 5b)"]):
             plan = await imports(client, manifest=DELTA, enrollments="e2,5b,ana,student,inactive")
             assert [each.partition(": ")[2] for each in plan.notes] == notes
-            assert await rooms(client) == BEFORE
+            assert (plan.changes, await rooms(client)) == ([], BEFORE)
         await imports(client, manifest=DELTA, enrollments="e3,5b,ana,student,inactive")
         assert (await rooms(client))["5b"] == "kim | ben"
 
@@ -66,8 +67,28 @@ async def test_without_ids_to_compare_a_row_takes_its_member_out(imports, known,
     async with cluster() as client:
         if known:
             await imports(client, classes=CLASSES, enrollments=known)
-        await imports(client, manifest=DELTA, enrollments=f"{row},5b,ana,student,tobedeleted")
+        ended = f"{row},5b,ana,student,tobedeleted"
+        assert (await imports(client, manifest=DELTA, enrollments=ended)).notes == []
         assert await rooms(client) == BEFORE | {"5b": "kim | ben"}
+
+
+async def test_a_row_of_a_delta_replaces_only_the_enrollment_with_its_id(imports):
+    async with cluster() as client:
+        await imports(client, classes=CLASSES, enrollments=ENROLLED.replace("e4", ""))
+        for row, changed in [
+            ("e2,5b,ana,student,inactive", {}),
+            ("e7,5b,cem,student", {"5b": "kim | ana ben cem", "6a": "lee | ben"}),
+            ("e8,5b,ana,teacher", {"5b": "ana kim | ana ben cem", "6a": "lee | ben"}),
+        ]:
+            assert (await imports(client, manifest=DELTA, enrollments=row)).notes == []
+            assert await rooms(client) == BEFORE | changed
+
+
+async def test_a_full_export_changes_no_class_of_another_with_the_same_enrollment_ids(imports):
+    async with cluster() as client:
+        await imports(client, classes=CLASSES, enrollments=ENROLLED)
+        await imports(client, classes="7c,A", enrollments="e7,7c,cem,student")
+        assert await rooms(client) == BEFORE | {"7c": "| cem"}
 
 
 async def test_only_its_own_row_brings_a_deleted_class_back(imports):
@@ -142,7 +163,8 @@ async def test_after_any_history_the_members_are_those_with_an_enrollment(import
 
 async def disable_kim_and_delete_ana(imports, client):
     users = "kim,,false ana,tobedeleted lee ben cem"
-    await imports(client, classes=CLASSES, enrollments=ENROLLED, users=users)
+    plan = await imports(client, classes=CLASSES, enrollments=ENROLLED, users=users)
+    assert plan.warnings == []
     assert await rooms(client) == BEFORE | {"5b": "| ben"}
 
 
@@ -182,7 +204,53 @@ async def test_a_file_of_people_that_vanishes_stops_the_import(imports, room):
         [problem] = (await imports(client, **files)).problems
         assert "users.csv is missing" in problem
         assert await rooms(client) == BEFORE | {"5b": "| ben"}
-        await imports(client, Policy(force=True), **files)
+        [problem] = (await imports(client, orgs="oak", **files)).problems
+        assert "has no file users.csv" in problem
+        forced = await imports(client, Policy(force=True), **files)
+        assert "users.csv is missing" in forced.notes[-1]
         files["enrollments"] += f" e2,{room},pat,teacher"
         assert (await imports(client, **files)).problems == []
         assert (await rooms(client))[room] == "kim pat |"
+
+
+async def test_neither_a_forced_delta_nor_a_class_made_by_hand_hides_a_lost_file(imports):
+    async with cluster() as client:
+        await disable_kim_and_delete_ana(imports, client)
+        for policy in (Policy(), Policy(force=True)):
+            plan = await imports(client, policy, manifest=DELTA, enrollments="e9,5b,eva,student")
+            assert plan.problems == []
+        await client.classrooms.put("7c")
+        plan = await imports(client, classes="5b,A 7c,A", enrollments="e1,5b,kim,teacher")
+        assert "users.csv is missing" in plan.problems[0]
+
+
+async def test_after_a_forced_export_without_people_later_ones_need_none(imports):
+    files = {"manifest": "file.users,absent", "classes": CLASSES}
+    async with cluster() as client:
+        await disable_kim_and_delete_ana(imports, client)
+        await imports(client, Policy(force=True), enrollments=ENROLLED, **files)
+        await imports(client, enrollments=f"{ENROLLED} e8,5b,pat,teacher", **files)
+        assert (await rooms(client))["5b"] == "kim pat | ana ben"
+
+
+async def test_a_delta_of_people_makes_no_other_export_need_their_file(imports):
+    async with cluster() as client:
+        await imports(client, manifest="file.users,delta", users="ben,tobedeleted")
+        assert (await imports(client, classes=CLASSES, enrollments=ENROLLED)).problems == []
+
+
+async def test_a_class_that_a_teacher_has_made_does_not_vouch_for_her(imports):
+    files = {"manifest": f"{DELTA} file.users,delta", "users": "eva"}
+    async with cluster() as client:
+        await client.classrooms.put("own:1", teacher_ids=["pat"])
+        [warning] = (await imports(client, enrollments="e8,5b,pat,teacher", **files)).warnings
+        assert "teacher pat" in warning
+        assert (await rooms(client))["5b"] == BEFORE["5b"]
+
+
+async def test_a_teacher_and_a_student_with_one_id_are_vouched_for_apart(imports):
+    rows = f"{ENROLLED} e8,7c,kim,student e9,7c,ana,teacher"
+    files = {"manifest": "file.enrollments,bulk file.users,delta", "users": "eva"}
+    async with cluster() as client:
+        await imports(client, classes=f"{CLASSES} 7c,A", enrollments=rows, **files)
+        assert await rooms(client) == BEFORE | {"7c": "|"}

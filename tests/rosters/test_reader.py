@@ -330,6 +330,27 @@ def test_rows_that_omit_their_empty_cells_need_no_last_line_end(tmp_path, last, 
     assert export.rosters["5b"].student_ids == {"ana", "ben"}
 
 
+def test_five_shared_ids_of_members_are_named_and_the_others_counted(tmp_path):
+    users = "".join(f"{key}{at},student,n{at}\n" for at in range(9) for key in "ab")
+    enrolled = "".join(f"5b,a{at},student,,\n" for at in range(7))
+    folder = one_class(tmp_path, enrolled, users=f"sourcedId,role,username\n{users}")
+    *named, others = read_export(folder, TODAY_MS, id_column="username").defects
+    assert (len(named), others) == (5, "further ids that several people have: 2")
+
+
+def test_the_column_of_ids_may_stand_beside_one_with_a_similar_name(tmp_path):
+    users = "sourcedId,EMail,E-Mail\np1,ana@oak.example,ana@home.example\n"
+    folder = one_class(tmp_path, "5b,p1,student,,\n", users=users)
+    assert running(folder, id_column="EMail")[0].student_ids == {"ana@oak.example"}
+
+
+def test_school_data_sync_with_only_a_file_of_teachers_has_lost_no_file(tmp_path):
+    files = {f"Oak {name}": text for name, text in SCHOOL_DATA_SYNC.items()}
+    del files["Oak Student.csv"]
+    export = read_export(write(tmp_path / "export", files), TODAY_MS)
+    assert (export.lacking_file, export.defects) == ("", [])
+
+
 def test_enrollments_show_who_shares_an_id_and_who_has_two(tmp_path):
     users = "sourcedId,username\ns1,jsmith\ns2,jsmith\ns3,ana\ns3,eva\n"
     folder = one_class(tmp_path, "5b,s1,student,,\n5b,s2,student,,\n5b,s3,student,,\n", users=users)
@@ -381,6 +402,7 @@ def test_changes_are_not_taken_for_a_full_export_if_the_manifest_is_cut_off(tmp_
     folder = one_class(tmp_path, "5b,ana,student,,\n", manifest=f"propertyName,value\n{rows}")
     [defect] = read_export(folder, TODAY_MS).defects
     assert "manifest does not say whether enrollments.csv" in defect
+    assert read_export(folder, TODAY_MS, delta=True).defects == []
 
 
 def test_roles_and_statuses_have_several_spellings(tmp_path):
@@ -396,6 +418,7 @@ def test_roles_and_statuses_have_several_spellings(tmp_path):
 TERMS = "sourcedId,startDate,endDate\n"
 LISTED = "propertyName,value\nfile.users,{0}\nfile.academicSessions,{0}\nfile.enrollments,{0}\n"
 NOW = {"academicSessions": TERMS + "now,2025-09-01,2026-07-01\n"}
+PAST = {"academicSessions": TERMS + "past,2024-09-01,2025-07-01\n"}
 
 
 @pytest.mark.parametrize(
@@ -416,7 +439,9 @@ NOW = {"academicSessions": TERMS + "now,2025-09-01,2026-07-01\n"}
         ({"academicSessions": TERMS + "now,9/1/2025,7/1/2026\n"}, "the day or with the month"),
         ({"academicSessions": NOW["academicSessions"] + "next,2026-09-01,TBD\n"}, ""),
         ({"manifest": "propertyName,value\nfile.users,absent\n", "users": "", "orgs": "a\n"}, ""),
+        ({"manifest": "propertyName,value\nfile.users,absent\n", "users": "sourcedId\nana\n"}, ""),
         ({"manifest": LISTED.format("delta"), "users": "sourcedId\n", **NOW}, ""),
+        ({"manifest": LISTED.format("delta"), "users": "sourcedId\n", **PAST}, ""),
         ({}, ""),
     ],
 )
@@ -426,6 +451,43 @@ def test_files_of_people_and_terms_must_tell_what_a_class_depends_on(tmp_path, f
         one_class(tmp_path, "5b,kim,teacher,,\n", classes=classes, **files), TODAY_MS
     )
     assert cause in export.defects[0] if cause else export.defects == []
+
+
+def test_a_lost_term_does_not_make_a_class_of_last_year_run(tmp_path):
+    classes = 'sourcedId,title,termSourcedIds\n5b,Maths,"past,lost"\n'
+    folder = one_class(tmp_path, "5b,kim,teacher,,\n", classes=classes, **PAST)
+    export = read_export(folder, TODAY_MS)
+    assert export.rosters == {}
+    assert "its term is lost" in export.defects[0]
+
+
+def test_a_skipped_row_of_terms_is_told(tmp_path):
+    terms = NOW["academicSessions"] + "next,Autumn,2026-09-01,2027-07-01\n"
+    folder = one_class(tmp_path, "5b,ana,student,,\n", academicSessions=terms)
+    [note] = read_export(folder, TODAY_MS).notes
+    assert "academicSessions.csv: 1 row skipped: more cells" in note
+
+
+def test_an_end_long_ago_does_not_stand_for_no_end(tmp_path):
+    folder = one_class(tmp_path, "5b,ana,student,,1900-01-01\n5b,ben,student,,\n")
+    assert running(folder)[0].student_ids == {"ben"}
+
+
+def test_an_ended_enrollment_may_name_a_class_that_the_files_lack(tmp_path):
+    folder = one_class(tmp_path, "4b,ana,student,,2025-07-01\n5b,ana,student,,\n")
+    assert read_export(folder, TODAY_MS).defects == []
+
+
+def test_an_enrollment_without_a_person_is_not_blamed_on_the_file_of_people(tmp_path):
+    folder = one_class(tmp_path, "5b,,student,,\n5b,ana,student,,\n", users="sourcedId\nana\n")
+    [defect] = read_export(folder, TODAY_MS).defects
+    assert "userSourcedId is missing" in defect
+
+
+def test_a_student_needs_no_readable_enabled_user(tmp_path):
+    folder = one_class(tmp_path, "5b,ana,student,,\n", users="sourcedId,enabledUser\nana,soon\n")
+    export = read_export(folder, TODAY_MS)
+    assert (export.rosters["5b"].student_ids, export.defects) == ({"ana"}, [])
 
 
 def test_a_broken_file_of_terms_that_no_class_names_does_no_harm(tmp_path):
