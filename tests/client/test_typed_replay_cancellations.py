@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 
 from gaia_grpc.app import After, App, retrying, sleep, step
-from gaia_grpc.client import Fail, current_job
+from gaia_grpc.client import Fail, Release, current_job
 from gaia_grpc.client._typed.replay import _open_waits
 from gaia_grpc.client._typed.replay._run import current_run
 from gaia_grpc.client._typed.stand_ins._local import LocalChildren
@@ -384,3 +384,27 @@ async def test_a_retry_repeats_a_step_whose_own_cancellation_has_ended_the_attem
         with pytest.raises(asyncio.CancelledError):
             await attempt(partial(step, "outer", ask) if is_nested else ask, store)
     assert calls == ["ask"] * 2
+
+
+async def test_a_spent_budget_is_named_by_its_account():
+    async def body():
+        claim = held_claim_of(current_job())
+        claim.task.account, claim.task.school_id, claim.is_over_budget = "physics", "oak", True
+        await step("draft", int)
+
+    with pytest.raises(Fail, match="the budget of physics is spent"):
+        await attempt(body)
+
+
+@in_virtual_time
+async def test_a_function_that_returns_early_because_its_worker_stops_is_not_held():
+    async def body():
+        with suppress(asyncio.CancelledError):
+            with suppress(TimeoutError):
+                await asyncio.wait_for(step("look-up", asyncio.sleep, 600), 5)
+            await flow.sequence("a sleep:w")()
+
+    await (flow := Flow()).begin(body)
+    with pytest.raises(Release) as ending:
+        await run_once(body, flow.store, stop_after_s=1)
+    assert ending.type is Release
