@@ -61,7 +61,7 @@ class StepCodec:
                 raise
             text = f"{error.message}; check its function's return annotation"
             raise InvalidArgumentError(text) from None
-        if changes.zones and not changes.has_iterator:
+        if changes.zones:
             copy = self.load(entry)
             entry["zones"] = name_zones(copy, Changes(value, copy, self._hint).zones)
             changes = self._changes(value, entry)
