@@ -1,10 +1,11 @@
 """A map gets the results of its own arguments, or fails."""
 
 from datetime import datetime
+from typing import Annotated
 from zoneinfo import ZoneInfo
 
 import pytest
-from pydantic import SecretStr
+from pydantic import Field, SecretStr
 
 from gaia_grpc.app import App
 from gaia_grpc.client import Fail
@@ -103,6 +104,25 @@ async def test_a_child_that_was_sent_with_a_loss_is_still_found():
     assert await flow.run({"at": lesson}) == result
     with pytest.raises(Fail, match="time zone"):
         await flow.run({"at": lesson}, {"at": lesson})
+
+
+async def test_a_child_that_was_sent_with_a_masked_secret_is_still_found():
+    flow = Words(dict[str, SecretStr])
+    result = await flow.run({"key": SecretStr("*" * 10)})
+    assert await flow.run({"key": SecretStr("a")}) == result
+
+
+async def test_a_child_is_still_found_after_its_annotation_has_become_stricter():
+    flow, stricter = Words(str), Words(Annotated[str, Field(min_length=3)])
+    result = await flow.run("ab")
+    stricter.store = flow.store
+    assert await stricter.run("ab") == result
+
+
+def test_the_short_fingerprint_of_earlier_releases_ignores_the_order_of_keys():
+    codec, values = TypedCodec(dict[str, int]), [{"a": 1, "b": 2}, {"b": 2, "a": 1}]
+    first, second = (codec.fingerprint(each, b"salt") for each in values)
+    assert (first[:4], first != second) == (second[:4], True)
 
 
 def test_the_fingerprint_is_a_stored_format():

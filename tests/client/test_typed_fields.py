@@ -73,6 +73,9 @@ def test_an_unknown_key_is_refused_only_beside_a_missing_field(kind, hint_of, js
     [
         create_model("Job", room=(str, ...), cache=(Any, Field(None, exclude=True))),
         dataclasses.make_dataclass("Job", [("room", str), ("seed", dataclasses.InitVar[int], 0)]),
+        dataclasses.make_dataclass(
+            "Job", [("room", str), ("count", int, dataclasses.field(default=0, init=False))]
+        ),
     ],
 )
 def test_a_field_may_be_removed_beside_one_that_is_never_sent(kind):
@@ -224,8 +227,10 @@ def test_the_marks_of_unset_fields_are_a_stored_format():
     assert TypedCodec(Update).decode(data).model_fields_set == {"name"}
 
 
-def test_json_that_is_indented_with_tabs_has_no_marks():
-    data = json.dumps({"address": None, "name": None}, indent="\t").encode()
+@pytest.mark.parametrize(
+    "data", [b'{\n\t"address": null,\n\t"name": null\n}', b'{\t"address":null,\t"name":null}']
+)
+def test_json_that_is_indented_with_tabs_has_no_marks(data):
     assert TypedCodec(Update).decode(data).model_fields_set == {"address", "name"}
 
 
@@ -251,6 +256,7 @@ def test_an_unset_field_keeps_its_value_if_the_class_changes(fields):
         (Update, Update(name="Ana")),
         (PlainCleanup, PlainCleanup("5b")),
         (Move | Leave, Leave()),
+        (tuple[Move | Leave, dict[str, int]], (Leave(), {})),
         (in_model(Cleanup), None),
     ],
 )
