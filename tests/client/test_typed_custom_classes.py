@@ -432,3 +432,13 @@ def test_a_field_that_has_become_required_is_set():
 def test_the_items_of_a_set_get_no_marks_since_another_process_has_another_order():
     kind = create_model("Frozen", __config__={"frozen": True}, size=(int, 0))
     assert TypedCodec(frozenset[kind]).encode(frozenset([kind()])) == b'[{"size":0}]'
+
+
+class Topic(BaseModel):
+    parts: list["Topic"] = Field(default_factory=list)
+
+
+def test_a_class_may_contain_itself():
+    assert read(Topic, {"parts": [{}]}) == Topic(parts=[Topic()])
+    with pytest.raises(UndecodableError, match="none for parts"):
+        read(Topic, {"parts": [{"items": []}]})
