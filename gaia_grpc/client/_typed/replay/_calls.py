@@ -127,7 +127,7 @@ class Calls:
                     await self._hold(hold, call)
                 yield call, effects
             except asyncio.CancelledError:
-                is_raised = self._has_raised_cancellation(call, scope.order)
+                is_raised = self._has_raised_cancellation(call, scope)
                 is_new = is_raised or (
                     not call.is_cancelled and self._is_cancelled_by_function(call)
                 )
@@ -185,22 +185,26 @@ class Calls:
             text += WAIT_AGAIN if name.endswith("//signal") else ""
             await self._end_run(Fail(text, error_type="DuplicateStep"))
 
-    def _has_raised_cancellation(self, call: Call, order: Order) -> bool:
+    def _has_raised_cancellation(self, call: Call, scope: Scope) -> bool:
         """Returns whether a step has raised `CancelledError` although nobody has cancelled it.
 
         It does so if it awaits a cancelled task. The function may continue, so that is an outcome.
+        Inside a step it is none: the end of that step may be the cause, and its next try must not
+        get it again.
         """
-        if call.is_wait or call.is_cancelled or call.entry or call.task.cancelling():
+        if scope.steps or call.is_wait or call.is_cancelled or call.entry:
             return False
-        ending = self._ending
-        return not (order.is_closed or ending.is_over or ending.reason or self._is_leaving())
+        return not (call.task.cancelling() or scope.order.is_closed) and self._keeps_cancellation()
 
     def _is_cancelled_by_function(self, call: Call) -> bool:
-        """Returns whether later runs must see this cancellation too.
+        return bool(call.task.cancelling()) and self._keeps_cancellation()
+
+    def _keeps_cancellation(self) -> bool:
+        """Returns whether later runs must see a cancellation that happens now.
 
         One during a stop may be the worker's. Then the run ends, and the call counts as in flight.
         """
-        if self._ending.is_over or not call.task.cancelling():
+        if self._ending.is_over:
             return False
         if self._is_leaving():
             self._ending.decide(Release())
