@@ -8,6 +8,7 @@ import pytest
 
 from gaia_grpc.app import App, patched, retrying, sleep, step
 from gaia_grpc.client import Fail, Retry
+from gaia_grpc.client._typed.replay._journal import Entry, Kind, failures_to_repeat
 from gaia_grpc.client._typed.replay._races import Races
 from gaia_grpc.client._typed.stand_ins._local import LocalChildren
 from gaia_grpc.client._typed.values._codec import SHORT_FINGERPRINT_DIGITS
@@ -460,3 +461,35 @@ async def test_a_moved_argument_is_found_just_before_a_patch_too():
     await interrupt(partial(body, "b"), (flow := Flow()).store, 30)
     flow.calls.clear()
     await flow.assert_held(partial(body, "ab"), "an argument has moved")
+
+
+@in_virtual_time
+async def test_a_cancelled_step_that_has_lost_its_place_in_the_order_runs_again():
+    async def body(timeout_s):
+        with suppress(TimeoutError):
+            return await asyncio.wait_for(step("ask", asyncio.sleep, 5, "answer"), timeout_s)
+        return await asyncio.sleep(60)
+
+    async def first():
+        await asyncio.gather(body(1), chain(partial(asyncio.sleep, 2), partial(step, "save", int)))
+
+    await interrupt(first, store := {}, 30)
+    change_lines(store, {"ask": {"at": None}})
+    assert await attempt(partial(body, None), store) == "answer"
+
+
+@pytest.mark.parametrize(
+    ("earlier", "cause", "is_repeated"),
+    [
+        ((Kind.CANCELLED, 1), (Kind.CANCELLED, 0), True),
+        ((Kind.CANCELLED, None), (Kind.CANCELLED, 0), False),
+        ((Kind.CANCELLED, 1), (Kind.CANCELLED, None), False),
+        ((Kind.CANCELLED, 1), (Kind.ERROR, 0), False),
+        ((Kind.ERROR, 1), (Kind.CANCELLED, 0), False),
+    ],
+)
+def test_a_retry_repeats_an_earlier_failure_only_if_one_timeout_may_have_caused_both(
+    earlier, cause, is_repeated
+):
+    first, second = (Entry(kind, str(at), beside=at) for kind, at in (earlier, cause))
+    assert (first in failures_to_repeat([first, second], [second])) == is_repeated

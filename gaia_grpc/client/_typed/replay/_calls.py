@@ -119,6 +119,7 @@ class Calls:
             call.patches = self._open_patches.known_here(scope.order)
         if handled is not None:
             seen = *seen, *self._raised.handled_entries(handled)
+            call.note_handled(handled)
         self._names.add(name)
         self._ending.add(call)
         try:
@@ -194,7 +195,8 @@ class Calls:
         """
         if scope.steps or call.is_wait or call.is_cancelled or call.entry:
             return False
-        return not (call.task.cancelling() or scope.order.is_closed) and self._keeps_cancellation()
+        is_requested = call.task.cancelling() > call.handled_cancellations
+        return not (is_requested or scope.order.is_closed) and self._keeps_cancellation()
 
     def _is_cancelled_by_function(self, call: Call) -> bool:
         return bool(call.task.cancelling()) and self._keeps_cancellation()
