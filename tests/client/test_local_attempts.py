@@ -5,7 +5,8 @@ from functools import partial
 import pytest
 
 from gaia_grpc.app import App, sleep, step
-from gaia_grpc.client import current_job
+from gaia_grpc.client import Fail, current_job
+from gaia_grpc.errors import TaskFailedError
 from tests.client.test_typed_holds import Flow
 from tests.client.test_typed_replay_paths import lines_of
 from tests.client.test_typed_waits import attempt
@@ -37,6 +38,28 @@ async def test_a_retry_is_no_requeue_and_may_not_rename_a_map():
         await attempt(partial(body, "old"), flow.store)
     flow.calls.clear()
     await flow.assert_held(partial(body, "new"), "where it had called the map 'old'")
+
+
+async def test_a_later_map_whose_child_has_failed_the_flow_may_get_a_new_name():
+    @App().task("mark")
+    async def mark(text: str) -> str:
+        if text == "old":
+            raise Fail("the model refuses")
+        return text
+
+    async def body(name):
+        await flow.sequence("map:first draft")()
+        [text] = await mark.map(name, [name])
+        await sleep("pause", 1)  # stores the outcome of the map
+        if isinstance(text, TaskFailedError):
+            raise text
+        return text
+
+    flow = Flow()
+    with pytest.raises(Fail, match="the model refuses"):
+        await attempt(partial(body, "old"), flow.store)
+    assert await attempt(partial(body, "new"), flow.store) == "new"
+    assert flow.calls == ["first", "draft"]
 
 
 async def test_the_store_has_each_step_once_after_a_retry():
