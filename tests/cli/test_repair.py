@@ -15,7 +15,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.cli.upkeep import doctor, stopped_peers
 from gaia_grpc.errors import StartupError, StorageDamagedError
 from gaia_grpc.offline import repair
-from gaia_grpc.raft.types import Entry, EntryKind
+from gaia_grpc.raft.types import Entry, EntryKind, WriteBatch
 from gaia_grpc.state.base.catching_up import CatchingUp
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.base.failure import command_failed
@@ -155,16 +155,37 @@ def test_a_killed_leader_may_have_applied_an_entry_that_its_disk_lacks(
         DataDirectory.open(failed.path, "n1").close()
 
 
+@pytest.mark.parametrize(("voted_for", "code"), [("n1", 1), ("n2", 0)])
+def test_a_killed_leader_may_have_applied_an_entry_that_it_got_back_after_its_restart(
+    failed, run, voted_for, code
+):
+    failed.store(voted_for=voted_for, applied=None)
+    index = failed.add(**POISONED)
+    with closing(DataDirectory.open(failed.path, "n1")) as restarted:
+        restarted.log.write([WriteBatch(1, restarted.log.hard_state, (failed.entries[-1],))])
+    found, said = run(index)
+    assert (found, "n1 may have applied" in said) == (code, bool(code))
+
+
+def test_a_peer_that_applied_more_than_it_stored_has_proof_only_for_what_it_stored(failed, run):
+    index = failed.add(**HARMLESS)
+    failed.store(applied=index + 1)
+    assert "n1 may have applied" in run(index + 1)[1]
+    assert "nothing to change" in run(index, term=TERM + 1)[1]
+
+
 def test_force_first_prints_what_may_be_lost(failed, run, monkeypatch, capsys):
     calls = [command(**each).SerializeToString() for each in (HARMLESS, HARMLESS)]
     merged = {"bodies": calls, "request_ids": [""] * 2, "digests": [b""] * 2, "numbers": [0] * 2}
     parts = command(merged_calls=merged, client_id="c-1"), command(**POISONED, principal="lms")
+    parts += (command(principal="app"),)
     index = failed.add(bundle={"commands": [each.SerializeToString() for each in parts]})
     failed.add(**HARMLESS)
     before = files_of(failed.store(applied=None))
     code, said = run(index, "--force")
     assert (code, files_of(failed.path), STUDENT in said) == (0, before, False)
     assert "  2 enqueue_tasks from c-1\n  1 enqueue_tasks from lms\n" in said
+    assert "  1 unknown from app\n" in said
     assert "1 later command may change" in said
     blank, printed = repair._blank_first, []
     monkeypatch.setattr(

@@ -347,6 +347,9 @@ def test_a_transfer_that_broke_off_goes_once_a_snapshot_is_beyond_it(tmp_path: P
     assert len(os.listdir(tmp_path)) == 1
     FileSnapshotStore(SystemFiles(tmp_path)).drop_older(meta(6))
     assert os.listdir(tmp_path) == []
+    store.incoming(meta(8), 500, bytes(32)).close()
+    store.drop_older(meta(8))  # also without a restart
+    assert os.listdir(tmp_path) == []
 
 
 def exhaust(write: Callable[[], object]) -> None:
