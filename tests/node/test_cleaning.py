@@ -6,15 +6,21 @@
 3. No two peers begin a cleaning together. Of three equal peers, no two clean at the same time.
 """
 
+import asyncio
+import time
 from itertools import combinations, pairwise
 from random import Random
+from unittest.mock import Mock
 
 import pytest
 
+from gaia_grpc.node import resources
+from gaia_grpc.node.api import Resources
 from gaia_grpc.node.snapshots import cleaning, pacing, taking
 from gaia_grpc.node.snapshots.cleaning import DELAY_MS, PAUSE_MS, ROUND_MS, SPACING, Cleaning
 from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.state.spanning import cleaning as days
+from tests.node.test_disk_reports import fail_a_snapshot
 from tests.state.harness import command
 from tests.support.local_cluster import engine_of, result_of
 from tests.support.quick_run import few
@@ -167,3 +173,90 @@ async def test_one_cleaning_a_day_covers_what_no_deletion_does(tmp_path, begun, 
             assert holding(cluster, "pupil-") == ["n1"] * (second <= 4)
             await do(cluster, advance_time={})
     assert [len(each) for each in begun.values()] == [2]
+
+
+async def enrol_and_delete(cluster):
+    await enrol(cluster, "pupil-01")
+    await do(cluster, delete_student_data={"student_id": "pupil-01"})
+    await do(cluster, advance_time={})  # the deletion need not be the last entry
+
+
+@pytest.mark.usefixtures("begun")
+@in_virtual_time
+async def test_a_peer_that_missed_a_deletion_cleans_its_files_when_it_gets_the_snapshot(tmp_path):
+    async with virtual_cluster(tmp_path) as cluster:
+        await enrol(cluster, "pupil-01")
+        await cluster.agree()
+        await cluster.crash("n3")
+        await do(cluster, delete_student_data={"student_id": "pupil-01"})
+        await do(cluster, advance_time={})
+        await time_until(lambda: holding(cluster, "pupil-") == ["n3"])
+        await cluster.start("n3")
+        await time_until(lambda: not holding(cluster, "pupil-"))
+
+
+@in_virtual_time
+async def test_a_backup_replaces_a_cleaning_and_the_next_deletion_waits_again(
+    tmp_path, begun, monkeypatch
+):
+    monkeypatch.setattr(taking, "DELAY_MS", 500)
+    async with virtual_cluster(tmp_path, 1) as cluster:
+        await enrol_and_delete(cluster)
+        await pass_time(0.1)
+        await cluster.drivers["n1"].take_snapshot(timeout_s=LIMIT_S)
+        await pass_time(1.5)
+        assert [len(each) for each in begun.values()] == [1]
+        await enrol_and_delete(cluster)
+        assert await time_until(lambda: not holding(cluster, "pupil-")) > 0.4
+
+
+@in_virtual_time
+async def test_a_slow_cleaning_runs_alone_and_is_followed_by_a_longer_pause(
+    tmp_path, begun, monkeypatch
+):
+    copy = Snapshots._copy
+
+    async def slow_copy(*arguments):
+        await copy(*arguments)
+        await pass_time(0.3)
+
+    monkeypatch.setattr(Snapshots, "_copy", slow_copy)
+    monkeypatch.setattr(taking, "time", Mock(wraps=time, monotonic=asyncio.get_running_loop().time))
+    monkeypatch.setattr(cleaning, "PAUSE_MS", 0)
+    monkeypatch.setattr(cleaning, "SPACING", 5)
+    async with virtual_cluster(tmp_path, 1) as cluster:
+        for _ in range(2):
+            await enrol_and_delete(cluster)
+            await time_until(lambda: not holding(cluster, "pupil-"))
+    [[(first_ms, _), (second_ms, _)]] = begun.values()
+    assert second_ms - first_ms > 5 * 300
+
+
+@pytest.mark.usefixtures("begun")
+@in_virtual_time
+async def test_restarted_peers_with_a_large_state_keep_their_turns_further_apart(
+    tmp_path, monkeypatch
+):
+    async with virtual_cluster(tmp_path) as cluster:
+        for driver in cluster.drivers.values():
+            snapshot = await driver.take_snapshot(timeout_s=LIMIT_S)
+        await cluster.close()
+        monkeypatch.setattr(taking, "_BYTES_A_MS", snapshot.size_bytes / 2_000)
+        monkeypatch.setattr(cleaning, "SPACING", 1)
+        await cluster.start()
+        await enrol_and_delete(cluster)
+        await time_until(lambda: len(holding(cluster, "pupil-")) == 2)
+        assert await time_until(lambda: len(holding(cluster, "pupil-")) == 1) > 0.5
+
+
+@in_virtual_time
+async def test_no_cleaning_fills_a_disk_that_has_no_room_for_a_snapshot(
+    tmp_path, begun, monkeypatch
+):
+    monkeypatch.setattr(resources, "measure", lambda _: Resources(0, 0, 0))
+    async with virtual_cluster(tmp_path, 1) as cluster:
+        await fail_a_snapshot(cluster.drivers["n1"])
+        begun.clear()
+        await enrol_and_delete(cluster)
+        await pass_time(1)
+    assert not begun

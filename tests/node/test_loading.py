@@ -6,13 +6,17 @@ from dataclasses import replace
 import pytest
 from gaia.command.v1.command_pb2 import Command
 
+from gaia_grpc.node import loading
 from gaia_grpc.node.loop import applier
 from gaia_grpc.node.snapshots.restoring import Restorer
+from gaia_grpc.node.stream import log as stream_log
 from gaia_grpc.node.stream.log import StreamLog
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.transport.api import ForwardedCall
 from tests.support.local_cluster import FAST, LocalCluster, enqueue, running, until
 from tests.support.patience import PATIENCE_S
 from tests.support.stream_cell import running_cell
+from tests.support.virtual_cluster import virtual_cluster
 from tests.support.virtual_time import in_virtual_time
 
 
@@ -83,6 +87,26 @@ async def test_replica_has_its_state_once_it_has_started(monkeypatch):
     async with running_cell("n1") as cell:
         assert before == [False]
         assert cell.logs["n1"].status().has_state
+
+
+@in_virtual_time
+async def test_starting_replica_shows_no_state_while_it_applies_old_entries(watch):
+    async with running_cell("n1") as cell:
+        await cell.logs["n1"].take_snapshot(timeout_s=PATIENCE_S)
+        last_index = await write(cell.logs["n1"], 5)
+        seen = watch(lambda: cell.logs.get("n2"))
+        await cell.start("n2")
+    early = [each for each in seen if 0 < each.applied_index < last_index]
+    assert {(each.has_state, each.writable) for each in early} == {(False, False)}
+
+
+@in_virtual_time
+async def test_state_below_the_served_level_is_neither_shown_nor_changed(tmp_path, monkeypatch):
+    async with running_cell("n1") as cell, virtual_cluster(tmp_path, 1) as cluster:
+        for module, log in ((stream_log, cell.logs["n1"]), (loading, cluster.drivers["n1"])):
+            assert (log.status().has_state, log.status().writable) == (True, True)
+            monkeypatch.setattr(module, "SERVED_LEVEL", FEATURE_LEVEL + 1)
+            assert (log.status().has_state, log.status().writable) == (False, False)
 
 
 async def test_leader_without_its_state_refuses_no_forwarded_command_for_its_level(

@@ -174,6 +174,20 @@ async def test_a_slow_snapshot_file_does_not_fail_a_stop(tmp_path: Path) -> None
     assert not driver.disk_hangs
 
 
+async def test_a_transfer_can_close_its_file_while_the_peer_stops(tmp_path: Path) -> None:
+    async with running(LocalCluster(tmp_path, ("n1",))) as cluster:
+        driver, closed = cluster.drivers[await cluster.leader()], threading.Event()
+        close = driver._transport.close
+
+        async def end_transfers() -> None:
+            await close()
+            await driver._disk.run(closed.set)
+
+        driver._transport.close = end_transfers
+        await asyncio.wait_for(cluster.stop("n1"), PATIENCE_S)
+    assert closed.is_set()
+
+
 async def test_stop_ends_while_a_snapshot_file_hangs(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

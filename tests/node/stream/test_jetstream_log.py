@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import shutil
 from contextlib import nullcontext
 from dataclasses import replace
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -19,12 +21,17 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.snapshots.taking import SnapshotOutdatedError
+from gaia_grpc.node.stream.jetstream import connection
 from gaia_grpc.node.stream.jetstream.credentials import read_login
 from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
+from gaia_grpc.offline.recovery import CellTarget, restore_stream
+from gaia_grpc.raft.types import SnapshotMeta
+from gaia_grpc.storage.backup_file import write_backup
 from gaia_grpc.testing import free_ports
 from gaia_grpc.testing.nats_servers import NatsServers
 from gaia_grpc.testing.network import Network
+from tests.state.harness import Log
 from tests.support.local_cluster import until
 from tests.support.nats_cell import ALONE, ask_nats
 
@@ -150,10 +157,54 @@ async def test_no_piece_of_an_upload_that_was_frozen_passes_a_fence(
     with nullcontext() if is_replaced else pytest.raises(SnapshotOutdatedError):
         await frozen.store_snapshot(summary(8), old)
     assert not any(accepted[sent:])
+    assert await other._bucket._subjects("8.>") == []
     await other.load_snapshot(summary(11 if is_replaced else 5), old)
     assert old.read_bytes() == b"new"
     await other.store_snapshot(summary(12), new)
     assert len(await other._bucket._subjects(">")) == 2
+
+
+async def test_a_fence_fails_no_upload_from_after_the_deletion_and_none_that_is_replaced(
+    nats, connect, tmp_path
+):
+    stream, other, file = await connect(nats.url), await connect(nats.url), tmp_path / "file"
+    publish = stream._bucket._publish
+
+    async def fenced_publish(subject, data, after=0):
+        await other.fence_snapshots(10)
+        return await publish(subject, data, after)
+
+    stream._bucket._publish = fenced_publish
+    file.write_bytes(b"state")
+    for index in (10, 8):
+        await stream.store_snapshot(summary(index), file)
+        assert await other.newest_snapshot() == summary(10)
+
+
+@pytest.fixture
+def beyond_loopback(monkeypatch):
+    monkeypatch.setattr(connection, "is_loopback", AsyncMock(return_value=False))
+
+
+@pytest.mark.usefixtures("beyond_loopback")
+async def test_no_connection_stays_to_a_server_that_is_open_to_others(nats):
+    stream, before = make_stream(nats.url, "north", "", ALONE, secure=True), os.listdir("/dev/fd")
+    with pytest.raises(ConfigError, match="admits clients without"):
+        await insist(ALONE, lambda: stream.open(create=True))
+    await until(lambda: len(os.listdir("/dev/fd")) <= len(before), timeout_s=5)
+    await stream.close()
+
+
+@pytest.mark.usefixtures("beyond_loopback")
+async def test_the_backup_of_an_open_cluster_is_restored_to_an_open_server(
+    nats, connect, tmp_path, monkeypatch
+):
+    monkeypatch.setenv("GAIA_STREAM_COPIES", "1")
+    machine = Log().machine
+    write_backup(tmp_path / "backup", SnapshotMeta(machine.applied_index, 1, b""), machine.encode())
+    await restore_stream(tmp_path / "backup", CellTarget(nats.url, "north"))
+    restored = await connect(nats.url, create=False)
+    assert (await restored.newest_snapshot()).index == machine.applied_index
 
 
 async def test_a_restore_closes_the_old_stream_which_can_be_deleted(nats, connect, tmp_path):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from itertools import pairwise
+from unittest.mock import AsyncMock, patch
 
 import pytest
 from gaia.command.v1 import command_pb2
@@ -13,6 +14,7 @@ from gaia_grpc.node.loop.large_commands import PIECE_BYTES
 from gaia_grpc.node.snapshots import cleaning
 from gaia_grpc.node.snapshots.taking import Snapshots
 from gaia_grpc.node.stream import erasure
+from gaia_grpc.node.stream.replica import Replica
 from gaia_grpc.state.machine import StateMachine
 from tests.support.local_cluster import until
 from tests.support.memory_stream import MemoryStream
@@ -156,6 +158,9 @@ async def test_a_late_snapshot_from_before_the_deletion_is_replaced_and_fails_no
     async with running_cell("n1") as cell:
         log, stream = cell.logs["n1"], cell.streams["n1"]
         store = stream.store_snapshot
+        stream.store_snapshot = AsyncMock(side_effect=UnavailableError("an earlier fault"))
+        with pytest.raises(UnavailableError, match="an earlier fault"):
+            await log.take_snapshot(timeout_s=60)
 
         async def store_late(summary, path):
             await advance(1)
@@ -220,3 +225,59 @@ async def test_the_pieces_of_a_replica_that_has_died_are_erased_too():
         await log.take_snapshot(timeout_s=PATIENCE_S)
         [(_, content)] = cell.servers.snapshots.values()
         assert b"pupil-zebra" not in content
+
+
+@in_virtual_time
+async def test_an_erasure_hurries_only_while_somebody_waits_for_it(monkeypatch):
+    hurried, copy = [], Snapshots._copy
+
+    async def slow_copy(snapshots, encoder, writer):
+        await advance(0.2)
+        hurried.append(snapshots._pacing.is_awaited)
+        await copy(snapshots, encoder, writer)
+
+    monkeypatch.setattr(Snapshots, "_copy", slow_copy)
+    monkeypatch.setattr(erasure, "DELAY_MS", 100)
+    monkeypatch.setattr(erasure, "ROUND_MS", 1)
+    monkeypatch.setattr(cleaning, "PAUSE_MS", 0)
+    monkeypatch.setattr(cleaning, "SPACING", 0)
+    async with running_cell("n1") as cell:
+        log = cell.logs["n1"]
+        await delete(log)
+        await log.take_snapshot(timeout_s=60)
+        await delete(log)
+        await advance(0.6)
+        await delete(log)
+        await advance(0.2)  # the snapshot of this erasure has begun
+        await log.take_snapshot(timeout_s=60)
+    assert hurried == [True, False, True]
+
+
+@in_virtual_time
+async def test_a_replica_that_takes_no_writes_erases_nothing_and_then_waits_for_a_new_turn(
+    monkeypatch,
+):
+    monkeypatch.setattr(erasure, "DELAY_MS", 1_000)
+    monkeypatch.setattr(erasure, "ROUND_MS", 1)
+    async with running_cell("n1") as cell:
+        log = cell.logs["n1"]
+        await delete(log)
+        await advance(0.1)
+        with patch.object(Replica, "writable", new=False):
+            await advance(1.5)
+        assert not log.times().erasure_failed
+        await advance(0.5)
+        assert 0 not in cell.servers.snapshot_writes
+        await advance(1)
+        assert 0 in cell.servers.snapshot_writes
+
+
+@in_virtual_time
+async def test_a_replica_that_takes_no_writes_says_why_it_cannot_erase(monkeypatch):
+    async with running_cell("n1") as cell:
+        log = cell.logs["n1"]
+        await delete(log)
+        monkeypatch.setattr(Replica, "writable", False)
+        with pytest.raises(UnavailableError, match="deleted data: the peer takes no writes"):
+            await log.take_snapshot(timeout_s=60)
+        assert 0 not in cell.servers.snapshot_writes
