@@ -523,3 +523,9 @@ async def test_a_line_that_needs_a_second_to_connect_is_used(peers: Peers) -> No
             assert slow_line.connections == 1
     finally:
         await slow_line.close()
+
+
+async def test_a_client_refuses_a_call_from_another_event_loop(peers, connect):
+    client = await connect(peers[0])
+    with pytest.raises(FailedPreconditionError, match="connect on each loop"):
+        await asyncio.to_thread(asyncio.run, client.tasks.get("t1", timeout=1))

@@ -59,3 +59,10 @@ async def test_an_app_names_the_variable_at_its_first_call(unused_address, monke
 async def test_a_test_without_a_cluster_does_not_reach_the_local_peers(unused_address):
     with pytest.raises(ConfigError, match="this test has no cluster"):
         await App(**IMPATIENT).remote("double", int, int).enqueue(1)
+
+
+async def test_a_test_with_an_address_needs_no_fixture(unused_address):
+    app = App(unused_address, **IMPATIENT)
+    with pytest.raises(UnavailableError):
+        await app.remote("double", int, int).enqueue(1)
+    await asyncio.to_thread(app.close)

@@ -10,7 +10,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.client._failover._stream import rpc_error
 from gaia_grpc.client.channels import peer_status
 from gaia_grpc.client.retry import MAX_SERVER_FAULTS, Attempts, Next
-from gaia_grpc.client.rpc_errors import DETAILS_KEY, PROXY_ERROR, to_gaia_error
+from gaia_grpc.client.rpc_errors import DETAILS_KEY, PROXY_ERROR, check_request_size, to_gaia_error
 from gaia_grpc.http2.choice import TRANSPORTS
 from gaia_grpc.testing._conformance._error_server import NOT_FOUND, serve_error
 from tests.support.patience import PATIENCE_S
@@ -69,6 +69,7 @@ async def test_the_error_at_the_deadline_names_the_likely_cause(transport):
 def test_a_missing_method_and_a_size_error_are_final_without_a_reason(code, text):
     failure = to_gaia_error(rpc_error(code, text))
     assert (failure.grpc_code, Attempts(lambda: 0).after(failure)) == (code.name, Next.RAISE)
+    assert ("once every peer is upgraded" in failure.message) == (code is Code.UNIMPLEMENTED)
 
 
 def test_a_rejection_stays_final_if_a_proxy_removes_its_binary_trailer():
@@ -92,3 +93,8 @@ async def test_calls_use_plain_rpcs_if_a_proxy_blocks_only_their_stream(peers, c
                 await client.tasks.enqueue("grade")
             assert channel.get_state() is grpc.ChannelConnectivity.READY
     assert len(a.of("EnqueueTask")) == 3
+
+
+@pytest.mark.parametrize("text", [None, "Received message larger than max (900 vs. 800)"])
+def test_a_small_request_is_not_blamed_for_a_large_response(text):
+    check_request_size(rpc_error(Code.RESOURCE_EXHAUSTED, text), 800)

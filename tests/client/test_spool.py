@@ -22,6 +22,7 @@ from gaia_grpc.errors import StorageError
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, refuse
 from tests.client.test_buffer import Request, Response, Store, published
+from tests.support.full_sync import fail_full_sync
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually
 
@@ -434,3 +435,18 @@ async def test_a_spool_takes_metrics_again_after_each_refusal_of_its_disk(
     await buffer.flush()
     assert store.metrics() == [0, 1, 2, 3]
     assert was_full == [True, True]
+
+
+def test_a_spool_whose_epoch_can_not_be_synced_does_not_open(tmp_path, monkeypatch):
+    """After a power cut, it would use the epoch again, and its batches would seem duplicates."""
+    fail_full_sync(monkeypatch, errno.EIO)
+    with pytest.raises((OSError, StorageError), match="Input/output"):
+        opened(tmp_path)
+
+
+async def test_a_batch_without_a_spool_does_not_ask_to_be_remembered(peers, connect):
+    Store(*peers)
+    client = await connect(peers[0])
+    async with client.metrics.buffer(student_id="s", app_name="a") as buffer:
+        buffer.record("keypress", 1)
+    assert [batch.spooled for each in published(peers) for batch in each.batches] == [False]

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
+from contextlib import aclosing
+from copy import deepcopy
 
 import grpc
 import pytest
@@ -11,6 +13,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import JSON, new_task
 from gaia_grpc.client import connect_blocking as connect_script
+from gaia_grpc.client.task_results import finished
 from gaia_grpc.errors import (
     FailedPreconditionError,
     InvalidArgumentError,
@@ -25,6 +28,7 @@ from gaia_grpc.state.tasks.endings import DEADLINE_TEXT
 from tests.client.conftest import Connect
 from tests.client.fake_peer import Context, FakePeer, refuse
 from tests.support.patience import PATIENCE_S
+from tests.support.virtual_time import in_virtual_time
 
 Peers = tuple[FakePeer, FakePeer]
 Message = task_pb2.WatchTasksResponse
@@ -189,7 +193,45 @@ async def test_the_end_of_the_patience_is_not_the_end_of_the_task(
     with pytest.raises(TaskNotDoneError, match=r"not done after 1 s \(it is PENDING\)") as caught:
         await client.tasks.result("t1", timeout=1)
     assert caught.value.state == "PENDING"
+    assert "wait again, or ask `gaia tasks explain t1`" in caught.value.message
     assert not peers[0].of("CancelTask")
+
+
+HELD = task_pb2.Task(task_id="t1", state=task_pb2.TASK_STATE_SCHEDULED, hold_reason="a new step")
+CLAIMED = task_pb2.Task(task_id="t1", state=task_pb2.TASK_STATE_CLAIMED)
+WAITING = task_pb2.Task(task_id="t1", state=task_pb2.TASK_STATE_BLOCKED)
+
+
+@pytest.mark.parametrize(
+    ("tasks", "text"),
+    [
+        ([], "no peer answered): wait again"),
+        ([HELD], "SCHEDULED): it is held: a new step"),
+        ([CLAIMED, HELD], "SCHEDULED): it is held: a new step"),
+        ([HELD, CLAIMED], "CLAIMED): it was held: a new step"),
+        ([HELD, CLAIMED, WAITING], "BLOCKED): wait again"),
+    ],
+)
+@in_virtual_time
+async def test_the_end_of_the_patience_names_a_hold_until_the_task_gets_past_it(tasks, text):
+    async def get():
+        return deepcopy(tasks[0]) if tasks else await asyncio.Event().wait()
+
+    async def changes():
+        for each in tasks[1:]:
+            yield Message(kind=CHANGED, task=each)
+        await asyncio.Event().wait()
+
+    with pytest.raises(TaskNotDoneError) as caught:
+        await finished(get, lambda: aclosing(changes()), "t1", 60)
+    assert text in caught.value.message
+
+
+@pytest.mark.parametrize("name", ["idempotency_key", "student_id"])
+async def test_an_empty_filter_does_not_list_all_tasks(peers: Peers, connect: Connect, name: str):
+    client = await connect(peers[0])
+    with pytest.raises(ValueError, match=f"{name} is empty"):
+        await anext(client.tasks.list(**{name: ""}))
 
 
 @pytest.mark.parametrize("begun", [False, True])

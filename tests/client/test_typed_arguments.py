@@ -7,8 +7,8 @@ from zoneinfo import ZoneInfo
 import pytest
 from pydantic import Field, SecretStr
 
-from gaia_grpc.app import App
-from gaia_grpc.client import Fail
+from gaia_grpc.app import App, step
+from gaia_grpc.client import Fail, Retry, current_job
 from gaia_grpc.client._typed.values._codec import TypedCodec
 
 
@@ -84,6 +84,28 @@ async def test_a_flow_of_a_release_keeps_short_keys_and_compares_payloads(monkey
         await flow.run(["b", "a"])
     flow.evict_payloads(monkeypatch)
     assert await flow.run(["a", "b"]) == [[["a", "b"]]]
+
+
+async def test_a_child_that_replaces_one_with_a_short_key_gets_a_long_key():
+    """Two arguments may have the same short key, and the old child would then answer both."""
+
+    @App().flow("flow")
+    async def flow(_: None) -> list:
+        try:
+            return await step("model", [].pop)
+        except IndexError as error:
+            result = await words.child.map("0", [str(current_job().attempt)])
+            if current_job().attempt == 1:
+                raise Retry from error
+            return result
+
+    words = Words(str)
+    with pytest.raises(Retry):
+        await flow.local(None, words.store)
+    words.shorten_keys()
+    assert await flow.local(None, words.store) == [["2"]]
+    old, new = (each.idempotency_key for each in words.store["children"])
+    assert len(new) > len(old)
 
 
 @pytest.mark.parametrize(

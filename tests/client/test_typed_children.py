@@ -7,6 +7,7 @@ from gaia.task.v1.task_pb2 import (
     TASK_STATE_CANCELLED,
     TASK_STATE_COMPLETED,
     TASK_STATE_PENDING,
+    NewTask,
     Task,
 )
 
@@ -55,6 +56,10 @@ class ListedChildren(Children):
         self.watched.append(task_id)
         self.change(task_id)
 
+    async def _send_children(self, specs, replies):
+        for each in specs:
+            self.change(each.idempotency_key)
+
     async def read_flow(self):
         return self._flow()
 
@@ -92,6 +97,8 @@ async def test_a_child_that_its_flow_has_given_up_has_no_outcome(children):
     children.change(A)
     children.change(B, TASK_STATE_CANCELLED, last_error_type=PARENT_ENDED)
     assert not await children.has_ended()
+    await children.start([NewTask(idempotency_key=B)])  # it ends at once, so no count changes
+    assert await children.has_ended()
 
 
 @pytest.mark.parametrize("skip_s", [0, 600])

@@ -8,6 +8,7 @@ from functools import partial
 from uuid import uuid4
 
 import pytest
+from gaia.task.v1.task_pb2 import TASK_STATE_CANCELLED
 from pydantic import BaseModel
 
 from gaia_grpc.app import After, App, patched, sleep, step
@@ -15,6 +16,7 @@ from gaia_grpc.client import Fail, Retry, current_job
 from gaia_grpc.client._typed.stand_ins._local import advance_clock
 from gaia_grpc.client._typed.values._arguments import Arguments
 from gaia_grpc.client.jobs import _Suspend
+from gaia_grpc.errors import TaskCancelledError
 from tests.client.test_typed_second_runs import run_once
 from tests.client.test_typed_waits import DAY, attempt, verdict
 from tests.support.virtual_time import in_virtual_time
@@ -404,6 +406,18 @@ async def test_a_signal_counts_for_a_sleep_that_began_without_it(sent_s, has_sle
     await (flow := Flow()).begin(partial(body, None))
     signals = {verdict: After(sent_s, "good")}
     assert await attempt(partial(body, verdict), flow.store, signals=signals) == [has_slept]
+
+
+async def test_a_signal_does_not_hide_that_an_operator_has_cancelled_such_a_sleep():
+    async def body(signal):
+        if signal:
+            await asyncio.create_task(signal.wait(timeout=DAY))
+        await sleep("pause", 10, unless=signal)
+
+    await (flow := Flow()).begin(partial(body, None))
+    flow.store["children"][0].state = TASK_STATE_CANCELLED
+    with pytest.raises((Fail, TaskCancelledError), match="cancelled"):
+        await attempt(partial(body, verdict), flow.store, signals={verdict: After(5, "good")})
 
 
 @pytest.mark.parametrize("is_concurrent", [False, True])

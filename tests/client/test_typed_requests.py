@@ -1,6 +1,7 @@
 """The order and the cost of a flow's concurrent requests and returns, on random histories."""
 
 import asyncio
+import gc
 import random
 from types import SimpleNamespace
 
@@ -45,6 +46,31 @@ async def test_nothing_passes_a_cancellation_and_each_call_gets_its_own_outcome(
     assert applied == [each for each in counts if each not in refused]
     errors = {number: type(each) for number, each in enumerate(outcomes) if each}
     assert errors == dict.fromkeys(refused, ResourceExhaustedError)
+
+
+@pytest.mark.skipif(not hasattr(asyncio, "eager_task_factory"), reason="needs Python 3.12")
+async def test_a_loop_with_eager_tasks_sends_the_items_of_the_first_call():
+    async def start(items):
+        started.extend(items)
+
+    loop, started = asyncio.get_running_loop(), []
+    before = loop.get_task_factory()
+    loop.set_task_factory(asyncio.eager_task_factory)
+    try:
+        await Requests().share(start, ["a", "b"])
+    finally:
+        loop.set_task_factory(before)
+    assert started == ["a", "b"]
+
+
+async def test_asyncio_logs_no_refusal_of_a_request_that_nobody_awaits(caplog):
+    async def refuse():
+        raise ResourceExhaustedError("no room")
+
+    await asyncio.wait([Requests().add(refuse)])
+    await asyncio.sleep(0)
+    gc.collect(1)
+    assert caplog.messages == []
 
 
 def order_of(calls, visit=lambda each: each):

@@ -107,6 +107,7 @@ async def test_complaint_1_a_job_longer_than_its_claim_is_renewed_from_a_thread_
         await queue.until(lambda: bool(queue.lines("completed")))
     assert queue.lines("completed") == ["completed t1 7 late"]
     assert worker.counters.lost == 0
+    assert 2 <= worker.counters.extended <= len(queue.lines("extended"))
 
 
 @pytest.fixture
@@ -116,9 +117,10 @@ def watched_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.usefixtures("watched_at_once")
 async def test_a_task_that_is_called_off_cancels_its_handler_at_once(
-    peers: Peers, connect: Connect
+    peers: Peers, connect: Connect, caplog: pytest.LogCaptureFixture
 ) -> None:
     """Changes from before the claim, and the task's own completion, do not end it."""
+    caplog.set_level("INFO", "gaia_grpc.worker")
     queue = Queue(peers[0], "t1")
     started, ended = asyncio.Event(), asyncio.Event()
     jobs: list[Job] = []
@@ -128,7 +130,10 @@ async def test_a_task_that_is_called_off_cancels_its_handler_at_once(
     ) -> AsyncIterator[Message]:
         assert request.task_id == "t1"
         yield task_pb2.WatchTasksResponse(applied_index=3)
-        yield changed(task_pb2.TASK_STATE_PENDING, 6)
+        before = changed(task_pb2.TASK_STATE_PENDING, 6)
+        yield task_pb2.WatchTasksResponse(kind=task_pb2.WATCH_KIND_EXISTING, tasks=[before.task])
+        yield task_pb2.WatchTasksResponse(kind=task_pb2.WATCH_KIND_COMPLETE)
+        yield before
         yield changed(task_pb2.TASK_STATE_CLAIMED, 7)
         await started.wait()
         yield changed(task_pb2.TASK_STATE_CANCELLED, 7)
@@ -152,6 +157,8 @@ async def test_a_task_that_is_called_off_cancels_its_handler_at_once(
         await queue.until(lambda: worker.counters.lost == 1)
     assert jobs[0].lost
     assert jobs[0].lost_because == "the task is CANCELLED"
+    assert "task t1 was lost by this worker: 'the task is CANCELLED'" in caplog.messages
+    assert not peers[0].of("ExtendClaim"), "a watch that shows the task costs no write"
     assert not peers[0].of("CompleteTask")
     assert not peers[0].of("FailTask")
 

@@ -53,6 +53,19 @@ async def after_timeout(wait):
     return limit
 
 
+async def after_postponed_timeout(wait):
+    async with asyncio.timeout(LIMIT_S) as limit:
+        postpone = limit.reschedule
+        postpone(limit.when() + 1)
+        await asyncio.sleep(0)
+    await wait
+
+
+async def with_delay(delay):
+    await forever()
+    return delay
+
+
 async def forever():
     await asyncio.Event().wait()
 
@@ -82,6 +95,9 @@ LIMITED = {
 UNLIMITED = {
     "no limit": lambda wait: in_timeout(wait, None),
     "after a timeout": after_timeout,
+    "after a postponed timeout": after_postponed_timeout,
+    "race with a variable named delay": lambda wait: in_race(wait, with_delay(LIMIT_S)),
+    "shield around a timeout": lambda wait: in_shield(in_group(wait, in_timeout(forever()))),
     "beside a timeout": lambda wait: in_gather(wait, in_timeout(forever())),
     "beside a sleep": lambda wait: in_wait(wait, asyncio.sleep(LIMIT_S)),
     "race without a timer": lambda wait: in_race(wait, forever()),
@@ -103,8 +119,8 @@ async def is_found(shape, search):
     return search(main, function).get(task, False)
 
 
-def wrong_shapes(loop_factory=None):
-    search, wrong = runpy.run_path(str(SOURCE))["awaited_futures"], []
+def wrong_shapes(loop_factory=None, search=None):
+    search, wrong = search or runpy.run_path(str(SOURCE))["awaited_futures"], []
     for name, shape in (LIMITED | UNLIMITED).items():
         with asyncio.Runner(loop_factory=loop_factory) as runner:
             if runner.run(is_found(shape, search)) != (name in LIMITED):

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.app import sleep
+from gaia_grpc.app import Mailbox, Signal, sleep
 from gaia_grpc.errors import InvalidArgumentError, TaskFailedError
 from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked
@@ -77,3 +77,28 @@ async def test_a_refused_map_fails_the_flow_under_its_own_name(rig, child, monke
         with pytest.raises(TaskFailedError, match=r"map: refused c\b"):
             await (handle := await flow.enqueue(None)).result(timeout=TIMEOUT_S)
     assert [each[0] for each in await keys_of(rig, handle)][:2] == ["a", "b"]
+
+
+WAITS = {
+    "pause": lambda: sleep("pause", DAY_S),
+    "verdict": lambda: Signal("verdict", str).wait(timeout=DAY_S),
+    "inbox": lambda: Mailbox("inbox", str).next(timeout=DAY_S),
+}
+
+
+@pytest.mark.twin_only
+@pytest.mark.parametrize("name", WAITS)
+async def test_a_refused_wait_fails_the_flow_under_its_own_name(rig, monkeypatch, name):
+    @rig.app.flow("flow")
+    async def flow(_: None) -> None:
+        await asyncio.gather(*(each() for each in WAITS.values()))
+
+    async def add_wait(*arguments, real=rig.tasks.add_wait, **names):
+        if name in names.values():
+            raise InvalidArgumentError("refused")
+        return await real(*arguments, **names)
+
+    monkeypatch.setattr(rig.tasks, "add_wait", add_wait)
+    async with rig.worker():
+        with pytest.raises(TaskFailedError, match=f"the wait {name}: refused"):
+            await (await flow.enqueue(None)).result(timeout=TIMEOUT_S)

@@ -3,7 +3,7 @@
 import asyncio
 
 import pytest
-from gaia.task.v1.task_pb2 import TASK_EVENT_KIND_CANCELLED
+from gaia.task.v1.task_pb2 import TASK_EVENT_KIND_CANCELLED, TASK_STATE_SCHEDULED, TaskState
 
 from gaia_grpc.app import Signal, sleep, step
 from gaia_grpc.client import Fail, current_job
@@ -13,7 +13,7 @@ from tests.client.test_typed_waits import race
 from tests.services.test_typed_conversations import inbox
 from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked, verdict
-from tests.support.served_peer import TIMEOUT_S
+from tests.support.served_peer import TIMEOUT_S, eventually
 
 # ruff: noqa: F811 - the fixture is imported
 
@@ -181,6 +181,75 @@ async def test_a_loop_races_each_message_against_one_stop_signal(
         await (handle := collect.handle(task.task_id)).send(verdict, None)
         assert await handle.result(timeout=TIMEOUT_S) == ["a", "b", "c"]
     assert caplog.messages == [f"flow {task.task_id} ends without having read 1 of its messages"]
+
+
+@pytest.mark.parametrize("has_step", [False, True])
+async def test_a_wait_that_a_run_cancels_and_begins_again_is_open_after_that_run(
+    rig, has_step, monkeypatch
+):
+    async def cancel_late(*arguments, real=rig.tasks.cancel_children):
+        await asyncio.sleep(0.04)  # the second cancellation is unsent when its wait begins again
+        await real(*arguments)
+
+    async def until_cancelled(task_id):
+        while await open_waits(task_id):
+            pass
+
+    async def open_waits(task_id):
+        waits = rig.tasks.list(parent=task_id, state=TASK_STATE_SCHEDULED)
+        return [each.idempotency_key.partition("/")[0] async for each in waits]
+
+    @rig.app.flow("flow")
+    async def flow(_: None) -> None:
+        rig.calls["runs"] += 1
+        waits = [asyncio.create_task(each.wait(timeout=DAY_S)) for each in (verdict, stop)]
+        await inbox.next(timeout=DAY_S)
+        for each in waits:
+            each.cancel()
+        await asyncio.wait(waits)
+        if has_step:
+            await step("look", until_cancelled, current_job().task_id)
+        await stop.wait(timeout=DAY_S)
+
+    monkeypatch.setattr(rig.tasks, "cancel_children", cancel_late)
+    async with rig.worker():
+        await blocked(rig, (handle := await flow.enqueue(None)).task_id)
+        await handle.send(inbox, "a")
+        await blocked(rig, handle.task_id)
+        assert (await open_waits(handle.task_id), rig.calls["runs"]) == (["stop"], 2)
+
+
+async def test_a_run_cancels_a_map_that_it_has_started_and_a_requeue_continues_another(rig):
+    @rig.app.task("child")
+    async def child(text: str) -> None:
+        pass
+
+    async def states(task_id):
+        return [TaskState.Name(each.state) async for each in rig.tasks.list(parent=task_id)]
+
+    async def until_started(task_id) -> None:
+        while len(await states(task_id)) < 2:
+            pass
+
+    @rig.app.flow("flow")
+    async def flow(_: None) -> None:
+        await child.map("first", ["a"])
+        await race(
+            map=child.map("lost", ["a"], delay=DAY_S),
+            step=step("look", until_started, current_job().task_id),
+        )
+        await child.map("later", ["b"], delay=DAY_S)
+
+    expected = ["TASK_STATE_COMPLETED", "TASK_STATE_CANCELLED", "TASK_STATE_SCHEDULED"]
+    async with rig.worker() as worker:
+        handle = await flow.enqueue(None)
+        await eventually(lambda: worker.counters.released >= 2)
+        assert await states(handle.task_id) == expected
+        await handle.cancel()
+        await rig.tasks.requeue(handle.task_id)
+        while (state := (await handle.status()).state) in ("PENDING", "CLAIMED"):
+            pass
+        assert (state, await states(handle.task_id)) == ("BLOCKED", expected)
 
 
 @pytest.mark.parametrize("has_own_names", [False, True])
