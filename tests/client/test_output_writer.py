@@ -120,3 +120,13 @@ async def test_output_that_continues_the_kept_bytes_of_a_checkpoint_has_no_check
     claim.write_again(StoredOutput(LONG, ()))
     await claim.output.flush()
     assert (client.tasks.write.call_args.kwargs["skipped_crc32"] is not None) == has_checksum
+
+
+async def test_the_first_checksum_ends_with_the_output_of_the_replayed_steps():
+    """A retried step may write something else, and then all bytes would be sent again."""
+    client, task = AsyncMock(), Task(child_count=1)
+    claim = HeldClaim(client, task, draw=None, on_lost=None, on_extended=None, on_error=None)
+    claim.write_again(StoredOutput(LONG, ()))
+    claim.write(b"new")
+    await claim.output.flush()
+    assert client.tasks.write.call_args_list[0].kwargs["skipped_crc32"] == crc32(LONG)
