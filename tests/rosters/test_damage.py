@@ -64,6 +64,7 @@ def test_a_damaged_file_gives_no_access_and_takes_little(tmp_path, seed):
             name=at.name,
             teacher_ids=sorted(at.teacher_ids),
             student_ids=sorted(at.student_ids),
+            enrollments={"with_terms": True},  # as the import of these files has left it
         )
         for key, at in export.rosters.items()
     }
