@@ -410,7 +410,7 @@ def test_the_last_flush_does_not_wait_for_a_task_that_the_program_starts_at_its_
         try:
             await asyncio.Event().wait()
         finally:
-            late.append(background_task(asyncio.sleep(10)))
+            late.append(background_task(asyncio.wait([asyncio.Future()], timeout=10)))
 
     async def main():
         LoopEnd(flush, lambda: 0)
