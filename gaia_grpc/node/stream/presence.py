@@ -51,6 +51,7 @@ class Presence:
         self._loop = asyncio.get_running_loop()
         self._began_s = self._loop.time()
         self._heard: dict[str, _Heard] = {}
+        self._leaving: dict[str, _Heard] = {}
 
     def note(self, data: bytes, wall_ms: int) -> raft_pb2.ReplicaAnnouncement | None:
         """Notes what a replica has said; returns it unless it is this one or of another cluster."""
@@ -64,9 +65,11 @@ class Presence:
             if not self._is_name_shared:
                 log.error("name_used_twice", node=said.node_id, other=said.client_address)
             self._is_name_shared = True
-        elif said.leaving:
+        elif said.leaving or self._has_left(said):
             self._heard.pop(said.node_id, None)
+            self._leaving[said.node_id] = _Heard(said, self._loop.time(), wall_ms)
         else:
+            self._leaving.pop(said.node_id, None)
             known = self._heard.get(said.node_id)
             if known is None or known.said.peer_uuid != said.peer_uuid:
                 self._on_newcomer()
@@ -74,6 +77,11 @@ class Presence:
                     log.error("replica_too_old", detail=refusal)
             self._heard[said.node_id] = _Heard(said, self._loop.time(), wall_ms)
         return said
+
+    def _has_left(self, said: raft_pb2.ReplicaAnnouncement) -> bool:
+        """Whether this process has begun to stop. Its regular announcements go on until it ends."""
+        left = self._leaving.get(said.node_id)
+        return left is not None and left.said.peer_uuid == said.peer_uuid
 
     @property
     def is_settled(self) -> bool:
@@ -103,8 +111,9 @@ class Presence:
         `known` are those that were reported as lost, maybe before this one was started.
         """
         now_s = self._loop.time()
-        for name in [name for name, each in self._heard.items() if now_s - each.at_s > FORGOTTEN_S]:
-            del self._heard[name]
+        for table in (self._heard, self._leaving):
+            for name in [name for name, each in table.items() if now_s - each.at_s > FORGOTTEN_S]:
+                del table[name]
         silent = {name: int(1000 * (now_s - each.at_s)) for name, each in self._heard.items()}
         if now_s - self._began_s <= FORGOTTEN_S:
             for name in known:
@@ -123,6 +132,7 @@ class Presence:
         """Returns the highest level that all replicas understand, the silent ones included.
 
         A silent one counts with at least `SERVED_LEVEL`, or its loss would keep old data closed.
+        One that leaves counts until it is silent, since it applies entries while its calls end.
         """
         if not self.is_settled:
             return 0
@@ -131,7 +141,11 @@ class Presence:
             max(each.said.feature_level, 0 if name in living else SERVED_LEVEL)
             for name, each in self._heard.items()
         )
-        return min([self.feature_level, *levels])
+        since_s = self._loop.time() - LIVING_S
+        leaving = (
+            each.said.feature_level for each in self._leaving.values() if each.at_s >= since_s
+        )
+        return min([self.feature_level, *levels, *leaving])
 
     # --- status ---
 
