@@ -22,7 +22,7 @@ from gaia_grpc.testing._child import Child
 PORT_RANGE = (20_000, 32_000)
 """The kernel takes higher ports for outgoing connections. So a peer's port stays free until it
 restarts."""
-PORT_SHARES = 4
+PORT_SHARES = 8
 LOG_TAIL_BYTES = 8_192
 PATIENCE_S = 120.0
 """Longest wait for something that must happen. A busy machine may need much of it."""
