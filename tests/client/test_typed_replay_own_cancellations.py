@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 
-from gaia_grpc.app import retrying, step
+from gaia_grpc.app import retrying, sleep, step
 from gaia_grpc.client import Release
 from tests.client.test_typed_holds import Flow
 from tests.client.test_typed_replay_cancellations import await_cancelled_helper
@@ -39,11 +39,17 @@ async def test_a_flow_whose_worker_stops_begins_no_wait_after_such_a_step():
     assert flow.calls == ["ask", "ask", "publish"]
 
 
+async def fail(calls):
+    calls.append("ask")
+    raise ValueError("no answer")
+
+
+@pytest.mark.parametrize("ask", [await_cancelled_helper, fail])
 @in_virtual_time
-async def test_such_an_outcome_stays_if_it_has_lost_its_place_in_the_order():
+async def test_such_an_outcome_stays_like_an_error_if_it_has_lost_its_place_in_the_order(ask):
     async def body():
-        with suppress(asyncio.CancelledError):
-            await step("ask", partial(await_cancelled_helper, flow.calls))
+        with suppress(asyncio.CancelledError, ValueError):
+            await step("ask", partial(ask, flow.calls))
         await flow.sequence("draft sleep:first sleep:second publish")()
 
     await (flow := Flow()).begin(body)
@@ -117,3 +123,29 @@ async def test_a_step_that_cleans_up_after_a_timeout_may_end_with_a_cancellation
     await attempt(body, (flow := Flow()).store)
     assert flow.calls == ["ask"] * (not is_cancelled_again) + ["draft", "publish"]
     assert any("raised" in each for each in lines_of(flow.store)) != is_cancelled_again
+
+
+@pytest.mark.parametrize(
+    ("handled", "call"),
+    [
+        (ValueError, partial(step, "ask", asyncio.sleep, 60)),
+        (asyncio.CancelledError, partial(sleep, "pause", 60)),
+    ],
+)
+@in_virtual_time
+async def test_a_branch_that_cancels_itself_after_an_error_is_replayed_alike(handled, call):
+    async def branch():
+        try:
+            raise handled
+        except handled:
+            asyncio.current_task().cancel()
+            await call()
+
+    async def body():
+        await asyncio.wait([task := asyncio.create_task(branch())])
+        assert task.cancelled()
+        await flow.sequence("draft sleep:later publish")()
+
+    await attempt(body, (flow := Flow()).store)
+    assert flow.calls == ["draft", "publish"]
+    assert not any("raised" in each for each in lines_of(flow.store))
