@@ -283,6 +283,26 @@ async def test_a_server_that_stops_lets_calls_finish_within_its_grace(client, fi
         assert service.cancelled == (not finishes)
 
 
+async def test_a_server_has_stopped_only_when_its_cancelled_handlers_have_cleaned_up():
+    steps = []
+
+    async def hang(request, context):
+        steps.append("begun")
+        try:
+            await asyncio.Event().wait()
+        finally:
+            await asyncio.sleep(0.02)
+            steps.append("cleaned up")
+
+    more = {"Hang": grpc.unary_unary_rpc_method_handler(hang)}
+    async with serving(more=more) as service, open_channel(NGHTTP2, service.address, ()) as channel:
+        call = Stub(channel).Hang(b"")
+        await eventually(lambda: steps)
+        await service.server.stop(None)
+        assert steps == ["begun", "cleaned up"]
+        assert await call.code() is StatusCode.UNAVAILABLE
+
+
 async def test_an_error_of_a_peer_on_grpcio_arrives_although_its_text_ends_with_a_space():
     error = NotFoundError("no lock is named ")
     text = to_wire(error, find_row(error, None)).message
@@ -350,5 +370,6 @@ def test_a_channel_closes_at_each_step_of_connecting_on_uvloop(steps):
                 await asyncio.sleep(0)
             await asyncio.wait_for(channel.close(), PATIENCE_S)
             assert not channel.connections
+            assert asyncio.all_tasks() == {asyncio.current_task()}
 
     uvloop.run(close_early())

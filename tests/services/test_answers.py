@@ -88,8 +88,14 @@ async def test_waits_leave_room_for_other_calls_and_end_when_the_peer_stops(serv
         with pytest.raises((OverloadedError, ResourceExhaustedError), match="wait for a mark"):
             await client.answers.get_mark(*key, wait=1, timeout=1)
         assert (await client.answers.get_mark(*key)).state == answer_pb2.ANSWER_STATE_WAITING
+        await client.questions.put("5b", "r", "Why not?", ["so"])
+        marked = await client.answers.submit(*IDS, "r", "so")
+        await client.answers.mark("5b", marked.answer_id, correct=True)
+        assert (await client.answers.get_mark(*marked[:4], wait=60, timeout=5)).verdict
         peer.port.services.end_waits()
         assert {each.state for each in await asyncio.gather(*waits)} == {1}
+        async with asyncio.timeout(PATIENCE_S / 3):
+            assert (await client.answers.get_mark(*key, wait=60)).state == 1
 
 
 @pytest.mark.twin_only

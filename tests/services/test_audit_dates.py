@@ -1,12 +1,14 @@
 """The audit log gets its true dates once, also if the peer is killed in the middle of that."""
 
 import json
+import os
 from pathlib import Path
 
 import pytest
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.common.shift import Shift
+from gaia_grpc.services.access import audit_dates
 from gaia_grpc.services.access.audit import append_lines
 from gaia_grpc.services.access.audit_dates import shift_files
 
@@ -71,3 +73,17 @@ def test_a_peer_that_is_killed_at_any_step_finishes_later(folder, monkeypatch, s
     shift_files(folder, [BACK])
     assert dates(folder) == TRUE_DATES
     assert [path.name for path in folder.iterdir() if path.is_dir()] == []
+
+
+def test_each_new_file_is_on_the_disk_before_it_replaces_an_old_one(folder, monkeypatch):
+    before, synced = dates(folder), {}
+
+    def sync_file(descriptor):
+        assert dates(folder) == before
+        found = os.fstat(descriptor)
+        synced[found.st_ino] = found.st_size
+
+    monkeypatch.setattr(audit_dates, "sync_file", sync_file)
+    shift_files(folder, [BACK])
+    written = [(folder / f"2026-09-{day}.jsonl").stat() for day in (21, 22)]
+    assert synced == {each.st_ino: each.st_size for each in written}

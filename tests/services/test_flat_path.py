@@ -17,6 +17,7 @@ from gaia_grpc.errors import UnavailableError
 from gaia_grpc.node.api import Applied
 from gaia_grpc.services.batches.plain import PlainCalls
 from gaia_grpc.services.client_port import ClientPort
+from gaia_grpc.services.port.arrivals import Arrivals
 from tests.services.test_access import BATCH
 from tests.support.local_cluster import LocalCluster, running
 from tests.support.secure_peer import as_, serve_school
@@ -118,6 +119,16 @@ async def test_a_short_deadline_ends_no_other_call(early_answers):
         first, second, late = await ended
         assert first.task_id != second.task_id
         assert late in (CODE.UNKNOWN, CODE.DEADLINE_EXCEEDED)
+
+
+@pytest.mark.parametrize(("is_refusing", "commands"), [(False, 2), (True, 1)])
+async def test_only_an_overloaded_peer_merges_calls_whose_deadlines_differ_by_seconds(
+    monkeypatch, is_refusing, commands
+):
+    monkeypatch.setattr(Arrivals, "refuses_new_work", is_refusing)
+    async with serve_peer() as peer:
+        await at_once(peer, *((enqueue(), {"timeout": seconds}) for seconds in (240, 200)))
+        assert len(peer.node.commands) == commands
 
 
 @pytest.mark.ordered_tasks

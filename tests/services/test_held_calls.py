@@ -4,21 +4,28 @@ from __future__ import annotations
 
 import asyncio
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import grpc
 import pytest
 from gaia.batch.v1 import batch_pb2, batch_pb2_grpc
 from gaia.cluster.v1 import cluster_pb2
+from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 from grpc_health.v1 import health_pb2
 
 from gaia_grpc.errors import InvalidArgumentError
-from gaia_grpc.services.batches import held
+from gaia_grpc.http2.choice import NGHTTP2
+from gaia_grpc.node.api import Applied
+from gaia_grpc.services.batches import held, service
 from gaia_grpc.services.open_call import SHED
 from gaia_grpc.services.port import arrivals, backlog
 from tests.services.test_access import BATCH
+from tests.support.fake_node import FakeNode
+from tests.support.freezing import freeze, leaving_no_garbage
+from tests.support.loop_errors import collect_loop_errors
 from tests.support.served_peer import TIMEOUT_S, eventually, failure_of
 from tests.support.skips import needs_tested_grpcio
 from tests.support.streamed_calls import (
@@ -71,11 +78,33 @@ def tasks(count):
     return task_pb2.BatchEnqueueTasksRequest(tasks=[{"task_type": "grade"}] * count)
 
 
-def run_batch(peer, *requests):
-    message = message_of(*requests)
-    calls = zip(message.methods, message.requests, strict=True)
-    batch = batch_pb2.RunBatchRequest(calls=[{"method": m, "request": r} for m, r in calls])
+def metrics_of(name, count=1, **fields):
+    request = metrics_pb2.PublishMetricsRequest(batches=[BATCH] * count, **fields)
+    for number, batch in enumerate(request.batches):
+        batch.source_id = batch.student_id = f"{name}{number}"
+    return request
+
+
+def run_batch(peer, *requests, **fields):
+    message = message_of(*requests, **fields)
+    calls = zip(message.methods, message.requests, message.timeouts_ms, strict=True)
+    batch = batch_pb2.RunBatchRequest(
+        calls=[{"method": m, "request": r, "timeout_ms": t} for m, r, t in calls]
+    )
     return batch_pb2_grpc.BatchServiceStub(peer.channel).RunBatch(batch, **TIMED)
+
+
+def codes(results):
+    names = {each.value[0]: each.name for each in grpc.StatusCode}
+    return [names[each.code] for each in results]
+
+
+@pytest.fixture
+def clock(monkeypatch):
+    """Decides how long a stream goes on refusing new work."""
+    clock = SimpleNamespace(now_s=0.0)
+    monkeypatch.setattr(held, "time", SimpleNamespace(monotonic=lambda: clock.now_s))
+    return clock
 
 
 @pytest.fixture
@@ -127,12 +156,14 @@ async def test_probes_and_a_worker_pass_the_new_work_that_waits(peer, state):
     await asyncio.gather(*flood)
 
 
-async def test_a_stop_ends_the_calls_that_wait(serve, state):
+async def test_a_stop_ends_the_calls_that_wait(serve, state, transport):
     async with serve() as peer:
         call = peer.tasks.EnqueueTask(enqueue())
         await eventually(lambda: waiting(peer) == 1)
         await peer.port.stop()
         assert await call.code() is not grpc.StatusCode.OK
+        if transport == NGHTTP2:  # grpcio cancels them
+            assert "nothing was applied" in await call.details()
         assert not waiting(peer)
 
 
@@ -192,7 +223,9 @@ async def test_the_claims_of_a_stream_whose_work_piles_up_pass_it(peer, state):
     stream.cancel()
 
 
-async def test_slow_calls_of_streams_hold_back_further_ones_and_a_late_one_is_refused(peer, disk):
+async def test_slow_calls_of_streams_hold_back_further_ones_and_a_late_one_is_refused(
+    peer, disk, clock
+):
     first, second, third = [await raw_stream(peer) for _ in range(3)]
     slow = [task_pb2.CancelTaskRequest(task_id="t-1")] * backlog.MIN_ITEMS
     running = asyncio.create_task(exchange(first, *slow))
@@ -203,6 +236,7 @@ async def test_slow_calls_of_streams_hold_back_further_ones_and_a_late_one_is_re
     disk.set()
     await running
     assert (late.code, (await patient)[0].code) == (REFUSED.value[0], 0)
+    assert codes(await exchange(second, task_pb2.ListTasksRequest())) == ["OK"]
 
 
 @pytest.mark.parametrize("method", ["ClaimTasks", "CancelTask"], ids=["merged", "alone"])
@@ -235,12 +269,14 @@ async def test_slow_new_work_holds_back_no_other_call(peer, disk):
     await asyncio.gather(*calls)
 
 
-async def test_slow_writes_of_a_stream_hold_back_no_plain_call(peer, disk):
-    large = task_pb2.CompleteTaskRequest(
-        task_id="t-1", session_id="s-1", claim_token=1, result=bytes(17_000)
+@pytest.mark.parametrize("size", [10, 17_000], ids=["merged", "alone"])
+async def test_slow_writes_of_a_stream_hold_back_no_plain_call(peer, disk, size):
+    write = task_pb2.CompleteTaskRequest(
+        task_id="t-1", session_id="s-1", claim_token=1, result=bytes(size)
     )
-    running = asyncio.create_task(exchange(await raw_stream(peer), *[large] * backlog.MIN_ITEMS))
+    running = asyncio.create_task(exchange(await raw_stream(peer), *[write] * backlog.MIN_ITEMS))
     await eventually(lambda: peer.port.calls.running == backlog.MIN_ITEMS)
+    assert not peer.port.calls.arrivals.write_backlog.is_full
     assert await stored(peer) == []
     disk.set()
     await running
@@ -267,10 +303,8 @@ async def test_a_stream_has_all_its_waiting_work_refused_once_a_part_is_late(pee
 
 
 async def test_work_that_was_sent_before_a_refusal_arrived_does_not_overtake_the_retry(
-    peer, state, monkeypatch
+    peer, state, clock
 ):
-    clock = SimpleNamespace(now_s=0.0)
-    monkeypatch.setattr(held, "time", SimpleNamespace(monotonic=lambda: clock.now_s))
     stream, state.needed_s = await raw_stream(peer), 2 * TIMEOUT_S
     [first] = await exchange(stream, enqueue("a"))
     state.is_full, clock.now_s = False, 0.9
@@ -278,15 +312,16 @@ async def test_work_that_was_sent_before_a_refusal_arrived_does_not_overtake_the
     clock.now_s = SHED.retry_after_ms / 1000
     retries = await exchange(stream, enqueue("a"), enqueue("b"))
     assert [each.code for each in (first, second, *retries)] == [REFUSED.value[0]] * 2 + [0, 0]
+    assert peer.port.calls.arrivals.refused == 2
 
 
 async def test_a_call_that_was_cancelled_while_it_waited_on_a_stream_is_not_stored(peer, state):
     stream = await raw_stream(peer)
     await stream.write(message_of(enqueue("a", "gone"), enqueue("b", "kept")))
     await stream.write(batch_pb2.StreamCallsRequest(cancelled_call_ids=[0]))
-    assert (await answers_of(stream, 1))[0].code == grpc.StatusCode.CANCELLED.value[0]
+    assert codes(await answers_of(stream, 1)) == ["CANCELLED"]
     state.is_full = False
-    await answers_of(stream, 1)
+    assert codes(await answers_of(stream, 1)) == ["OK"]
     assert [each.task_type for each in await stored(peer)] == ["kept"]
 
 
@@ -312,9 +347,7 @@ async def test_a_request_beyond_the_limit_of_grpc_names_the_limits_of_the_peer(s
 
 async def send_work(peer, way, kind, name, count):
     """Sends so many tasks, or batches of metrics."""
-    metrics = metrics_pb2.PublishMetricsRequest(batches=[BATCH] * count)
-    for number, batch in enumerate(metrics.batches):
-        batch.source_id = batch.student_id = f"{name}{number}"
+    metrics = metrics_of(name, count)
     calls = [enqueue(f"{name}{each}") for each in range(count)] if kind == "tasks" else [metrics]
     if way == "stream":
         await exchange(await raw_stream(peer), *calls)
@@ -345,3 +378,176 @@ async def test_slow_metrics_hold_back_only_metrics_and_slow_tasks_only_tasks(
     disk.set()
     await asyncio.gather(*calls)
     assert not any(each._begun for each in backlogs.values())
+
+
+async def test_the_claims_of_a_stream_pass_while_its_new_work_is_refused(peer, state, clock):
+    claim = task_pb2.ClaimTasksRequest(session_id=(await peer.register()).session_id)
+    stream, state.needed_s = await raw_stream(peer), 2 * TIMEOUT_S
+    assert codes(await exchange(stream, enqueue("a"))) == [REFUSED.name]
+    assert codes(await exchange(stream, enqueue("b"), claim)) == [REFUSED.name, "OK"]
+
+
+@pytest.mark.parametrize("end", ["cancelled", "stored"])
+async def test_a_claim_keeps_its_place_again_once_no_work_of_its_stream_waits(peer, state, end):
+    session_id = (await peer.register()).session_id
+    claim = task_pb2.ClaimTasksRequest(session_id=session_id, task_types=["new"], request_id="c")
+    stream = await raw_stream(peer)
+    await stream.write(message_of(enqueue("a", "old"), call_ids=[7]))
+    await eventually(lambda: waiting(peer))
+    if end == "cancelled":
+        await stream.write(batch_pb2.StreamCallsRequest(cancelled_call_ids=[7]))
+    state.is_full = end == "cancelled"
+    await answers_of(stream, 1)
+    await eventually(lambda: not waiting(peer))
+    state.is_full = True
+    await stream.write(message_of(enqueue("b", "new"), claim))
+    await eventually(lambda: waiting(peer))
+    state.is_full = False
+    _, claimed = await answers_of(stream, 2)
+    assert task_pb2.ClaimTasksResponse.FromString(claimed.response).tasks
+
+
+async def test_work_that_was_refused_with_a_late_call_does_not_begin_later(peer, state):
+    errors, stream, state.needed_s = collect_loop_errors(), await raw_stream(peer), 2
+    results = await exchange(stream, enqueue("a"), enqueue("b"), timeouts_ms=[1_000, 0])
+    state.is_full = False
+    await eventually(lambda: not waiting(peer))
+    assert (codes(results), errors) == ([REFUSED.name] * 2, [])
+    assert not await stored(peer)
+
+
+async def test_the_waiting_work_of_a_stream_that_has_ended_is_dropped_and_freed(peer, state):
+    errors = collect_loop_errors()
+    async with leaving_no_garbage():
+        stream = await raw_stream(peer)
+        await stream.write(message_of(enqueue("a")))
+        await eventually(lambda: waiting(peer))
+        freeze()
+        stream.cancel()
+        del stream
+        await eventually(lambda: not peer.port.calls.is_busy)
+        state.is_full = False
+        await eventually(lambda: not waiting(peer))
+    assert (list(await stored(peer)), errors) == ([], [])
+
+
+@pytest.mark.parametrize(("timeout_ms", "least_s", "most_s"), [(0, 5, 5), (50_000, 10, 50)])
+async def test_a_call_that_has_waited_keeps_its_timeout_or_the_default(
+    peer, state, monkeypatch, timeout_ms, least_s, most_s
+):
+    monkeypatch.setattr(peer.node, "propose", propose := AsyncMock(wraps=peer.node.propose))
+    stream = batch_pb2_grpc.BatchServiceStub(peer.channel).StreamCalls()
+    await stream.write(message_of(enqueue("a"), timeouts_ms=[timeout_ms]))
+    await eventually(lambda: waiting(peer))
+    state.is_full = False
+    await eventually(lambda: propose.called)
+    assert least_s <= propose.call_args.kwargs["timeout_s"] <= most_s
+    assert codes(await answers_of(stream, 1)) == ["OK"]
+
+
+async def test_calls_that_have_begun_leave_room_for_the_next_to_start(peer, state, monkeypatch):
+    monkeypatch.setattr(arrivals, "MAX_STARTING", 1)
+    call = run_batch(peer, enqueue("a"))
+    await eventually(lambda: waiting(peer) > 1)
+    state.is_full = False
+    await call
+    await peer.tasks.EnqueueTask(enqueue("b"), **TIMED)
+    assert len(await stored(peer)) == 2
+
+
+async def test_metrics_that_may_wait_pass_a_full_backlog(peer, state):
+    state.needed_s = 2 * TIMEOUT_S
+    requests = metrics_of("a"), metrics_of("b", may_wait=True)
+    results = await exchange(await raw_stream(peer), *requests, hurry=True)
+    assert codes(results) == [REFUSED.name, "OK"]
+
+
+@pytest.mark.parametrize("urgent", [0, 1])
+async def test_metrics_that_may_wait_fill_no_backlog(peer, disk, urgent):
+    requests = [metrics_of("a", backlog.MIN_ITEMS, may_wait=True), *[metrics_of("b")] * urgent]
+    call = asyncio.create_task(exchange(await raw_stream(peer), *requests, hurry=True))
+    await eventually(lambda: peer.port.calls.running == len(requests))
+    assert not peer.port.calls.arrivals.metric_backlog.is_full
+    disk.set()
+    await call
+
+
+@pytest.mark.parametrize(("way", "is_full"), [("heartbeat", False), ("batch", True)])
+async def test_a_slow_write_of_a_batch_holds_back_other_calls_and_a_heartbeat_does_not(
+    peer, disk, monkeypatch, way, is_full
+):
+    disk.set()
+    own = {"session_id": (await peer.register()).session_id}
+    disk.clear()
+    monkeypatch.setattr(backlog, "MIN_ITEMS", 1)
+    before = len(peer.node.commands)
+    if way == "batch":
+        call = run_batch(peer, task_pb2.ClaimTasksRequest(**own))
+    else:
+        call = peer.sessions.Heartbeat(session_pb2.HeartbeatRequest(**own), **TIMED)
+    await eventually(lambda: len(peer.node.commands) > before)
+    assert peer.port.calls.arrivals.write_backlog.is_full == is_full
+    disk.set()
+    await call
+
+
+async def test_a_batch_whose_calls_are_all_late_has_a_refusal_for_each(peer, state):
+    state.needed_s = 2 * TIMEOUT_S
+    assert codes((await run_batch(peer, enqueue("a"), enqueue("b"))).results) == [REFUSED.name] * 2
+
+
+async def test_a_flood_of_tasks_refuses_no_metrics_of_a_batch_and_hides_no_wrong_call(peer, state):
+    state.needed_s, peer.port.calls.arrivals._metrics.backlog = 2 * TIMEOUT_S, None
+    batch = await run_batch(peer, enqueue("a"), metrics_of("b"), tasks(1))
+    assert codes(batch.results) == [REFUSED.name, "OK", "UNIMPLEMENTED"]
+
+
+async def test_a_call_of_a_batch_that_expires_while_it_waits_has_no_effect(peer, state):
+    call = run_batch(peer, enqueue("a", "kept"), enqueue("b", "late"), timeouts_ms=[0, 1])
+    await eventually(lambda: waiting(peer))
+    await asyncio.sleep(0.002)
+    state.is_full = False
+    assert codes((await call).results) == ["OK", REFUSED.name]
+    assert [each.task_type for each in await stored(peer)] == ["kept"]
+
+
+async def test_a_batch_does_not_wait_for_a_slow_call_whose_retry_has_one_effect(
+    peer, disk, monkeypatch
+):
+    monkeypatch.setattr(service, "LINGER_S", 0.0)
+    batch = await run_batch(peer, enqueue("a"), enqueue("b", task_type=""))
+    assert codes(batch.results) == ["UNAVAILABLE", "INVALID_ARGUMENT"]
+    assert "repeat it with the same request_id" in batch.results[0].message
+    disk.set()
+    assert codes((await run_batch(peer, enqueue("a"))).results) == ["OK"]
+    assert len(await stored(peer)) == 1
+
+
+async def test_a_call_whose_caller_has_left_fills_no_backlog(peer, disk, monkeypatch):
+    monkeypatch.setattr(backlog, "MIN_ITEMS", 1)
+    call = peer.tasks.EnqueueTask(enqueue("a"), **TIMED)
+    await eventually(lambda: peer.port.calls.arrivals.backlog.is_full)
+    call.cancel()
+    await eventually(lambda: not peer.port.calls.running)
+    assert not peer.port.calls.arrivals.backlog.is_full
+
+
+async def test_calls_for_which_an_entry_had_no_room_stay_in_the_backlog(peer, disk, monkeypatch):
+    monkeypatch.setattr(backlog, "MIN_ITEMS", 1)
+    slowly = peer.node._propose
+
+    async def with_room_for_one(command, timeout_s):
+        peer.node._propose = slowly
+        applied = await FakeNode._propose(peer.node, command, timeout_s)
+        result = command_pb2.CommandResult.FromString(applied.result)
+        del result.merged.results[1:]
+        return Applied(applied.term, applied.index, result.SerializeToString())
+
+    peer.node._propose, stream = with_room_for_one, await raw_stream(peer)
+    wrong = enqueue("a")
+    wrong.depends_on.append("t-000000000999")
+    await stream.write(message_of(wrong, enqueue("b")))
+    assert codes(await answers_of(stream, 1)) == ["NOT_FOUND"]
+    assert peer.port.calls.arrivals.backlog.is_full
+    disk.set()
+    assert codes(await answers_of(stream, 1)) == ["OK"]

@@ -158,6 +158,16 @@ async def test_the_page_shows_an_audit_log_that_is_not_written(tmp_path: Path) -
         await audit.close()
 
 
+async def test_the_page_shows_an_audit_log_that_has_no_room_for_a_record(tmp_path, monkeypatch):
+    monkeypatch.setattr("gaia_grpc.services.access.audit.MOST_WAITING", 0)
+    async with serve_peer() as peer:
+        audit = peer.port.services.audit = AuditLog(tmp_path / "audit", peer.node)
+        audit.note(access_pb2.AuditEvent(method="m"))
+        async with paged(peer) as served:
+            assert value(await samples(served), "gaia_audit_failing") == 1
+        await audit.close()
+
+
 async def test_internal_errors_are_counted_from_zero(monkeypatch: pytest.MonkeyPatch) -> None:
     async with serve_peer() as peer, paged(peer) as served:
         assert value(await samples(served), "gaia_internal_errors_total") == 0

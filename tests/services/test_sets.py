@@ -4,11 +4,12 @@ import asyncio
 from contextlib import aclosing
 
 import pytest
-from gaia.answer.v1 import answer_pb2
+from gaia.answer.v1 import answer_pb2, answer_pb2_grpc
 from gaia.answer.v1.answer_pb2 import Question
 
 from gaia_grpc.cli.upkeep.people import takes_codes
 from gaia_grpc.client import LOCAL, Client
+from gaia_grpc.client.calls.answer_changes import watch_changes
 from gaia_grpc.errors import FailedPreconditionError, InvalidArgumentError, NotFoundError
 from gaia_grpc.services.answers import recent_work
 from tests.services.test_answers import until_waiting
@@ -233,3 +234,33 @@ async def test_a_watch_follows_places_beside_the_answers(client):
         await client.joining.leave("5b", "ana", KEY)
         while await following() != (2, 1, []):
             pass
+
+
+async def test_only_the_watch_of_a_set_has_the_results_of_its_expired_answers(peer, client):
+    made = await client.sets.put("5b", "Fractions", QUESTIONS, state=OPEN)
+    await client.answers.submit("5b", "ana", "gaia", made.question_ids[0], "1")
+    await peer.node.let_pass(61_000)
+    await client.cluster.update_settings({"answer.retention": "1m"})
+    await client.classrooms.put("5c")  # expired answers are deleted with a later entry
+    for asked, students in (({"set_id": made.set_id}, ["ana"]), ({"open_sets": True}, [])):
+        request = answer_pb2.WatchAnswersRequest(classroom_id="5b", **asked)
+        async with aclosing(watch_changes(client.connection, request)) as watch:
+            picture = (await anext(watch)).message
+        assert ([each.student_id for each in picture.results], picture.answers[:]) == (students, [])
+
+
+async def test_a_change_of_place_comes_on_the_same_stream(peer, client):
+    """The SDK would hide the end of a stream, and begin another."""
+    first, _ = (await client.sets.put("5b", "Fractions", QUESTIONS, state=OPEN)).question_ids
+    await client.joining.take((await client.joining.open("5b")).code, "5b", "ana", KEY)
+    request = answer_pb2.WatchAnswersRequest(classroom_id="5b", open_sets=True, with_places=True)
+    watch = answer_pb2_grpc.AnswerServiceStub(peer.channel).WatchAnswers(
+        request, timeout=PATIENCE_S
+    )
+    while (await watch.read()).more:
+        pass
+    await client.sets.report_places("web", [report(question_id=first)])
+    while not (places := (await watch.read()).places):
+        pass
+    assert [each.question_id for each in places] == [first]
+    watch.cancel()
