@@ -33,7 +33,11 @@ async def pages():
                 await socket.send(type="subscribe", id=(name := next(names)), topic=topic, **fields)
                 return await socket.receive("snapshot", "error", name=name)
 
-            yield SimpleNamespace(client=door.client, snapshot=snapshot)
+            async def act(do, **fields):
+                await socket.send(type="act", id=(name := next(names)), do=do, **fields)
+                return await socket.receive("done", "error", name=name)
+
+            yield SimpleNamespace(client=door.client, snapshot=snapshot, act=act)
 
 
 async def test_each_filter_of_tasks_and_failures(pages):
@@ -77,6 +81,48 @@ async def test_the_second_field_of_a_topic_selects_within_a_class(pages):
         term = await pages.snapshot("term", **own, student_id=room.ids[name])
         rows = [row for each in term["lessons"] + term["lone_work"] for row in each["students"]]
         assert [row[0] for row in rows] == [room.ids[name]]
+
+
+async def test_a_refusal_names_the_place_of_a_question_but_not_the_id_of_a_missing_one(pages):
+    own = {"classroom_id": "5b"}
+    await pages.client.classrooms.put("5b", teacher_ids=["kim"])
+    questions = [
+        {"kind": "QUESTION_KIND_NUMBER", "text": "How many?", "references": [each]}
+        for each in ("7", "few")
+    ]
+    assert (await pages.act("put_set", **own, title="Ice", questions=questions))["question"] == 2
+    refusal = await pages.act("delete_question", **own, question_id="float")
+    assert (refusal["code"], "question" in refusal) == ("NOT_FOUND", False)
+
+
+async def test_only_a_new_name_must_differ_from_those_that_the_class_will_have(pages):
+    client = pages.client
+    room = await client.own_classes.create(
+        "5b", ["Ana Berg", "Ben", "Mia", "Mia"], teacher_id="kim"
+    )
+    members = sorted((await client.joining.get(room)).members, key=lambda each: each.name)
+    ana, ben, mia, other_mia = (each.student_id for each in members)
+    for fields, reason in [
+        ({"names": {ben: "berg, ana"}}, "NAME_EXISTS"),
+        ({"names": {ben: "Cem"}, "add_names": ["Cem"]}, "NAME_EXISTS"),
+        ({"names": {mia: "MIA", ben: "Benno"}}, None),
+        ({"names": {ben: "Ana Berg"}, "remove_student_ids": [ana]}, None),
+        ({"names": {mia: "", other_mia: ""}}, None),
+    ]:
+        answer = await pages.act("put_own_class", classroom_id=room, **fields)
+        assert answer.get("reason") == reason, fields
+
+
+async def test_an_open_cluster_has_sessions_limits_and_budgets_but_lists_no_apps(pages):
+    client = pages.client
+    session_id = (await client.sessions.register("tutor")).session.session_id
+    await client.limits.put("acme", requests_per_minute=120)
+    await client.budgets.put("elm", 1.0)
+    [session] = (await pages.snapshot("sessions"))["sessions"]
+    found = await pages.snapshot("limits")
+    [limit], [budget] = found["limits"], found["budgets"]
+    assert (session["sessionId"], limit["name"], budget["account"]) == (session_id, "acme", "elm")
+    assert (await pages.act("list_apps")).get("is_open")
 
 
 async def test_the_list_and_the_stream_of_alerts_get_each_filter():
