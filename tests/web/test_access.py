@@ -9,6 +9,7 @@ import pytest
 import structlog
 
 from gaia_grpc.errors import ConfigError
+from gaia_grpc.web import server
 from gaia_grpc.web.access import Tokens, load_tokens
 from gaia_grpc.web.config import OWN_TOKEN, WebConfig, check_exposure, link_lines, parse_origins
 
@@ -86,6 +87,12 @@ async def test_nobody_sends_a_token_in_plain_text_unnoticed() -> None:
         assert not logs
         await check_exposure(WebConfig((), ELSEWHERE, room=f"http://{ELSEWHERE}"))
     assert [(entry["log_level"], entry["address"]) for entry in logs] == [("warning", ELSEWHERE)]
+
+
+async def test_the_server_refuses_plain_text_before_it_listens(monkeypatch):
+    monkeypatch.setattr(server, "_listen", lambda address: pytest.fail(f"it listens on {address}"))
+    with pytest.raises(ConfigError, match="in plain text"):
+        await server.serve(WebConfig((), ELSEWHERE), None, print)
 
 
 def test_other_origins_are_checked() -> None:

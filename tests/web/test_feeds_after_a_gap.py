@@ -12,6 +12,7 @@ from gaia_grpc.client import Client, task_filter
 from gaia_grpc.errors import NotFoundError
 from gaia_grpc.web.feeds import Shape
 from gaia_grpc.web.signin.names import Names
+from gaia_grpc.web.topics import lessons
 from gaia_grpc.web.topics.answers import AnswersFeed
 from gaia_grpc.web.topics.classroom import ClassroomFeed
 from gaia_grpc.web.topics.classrooms import ClassroomsFeed
@@ -133,6 +134,24 @@ async def test_the_next_lesson_is_deleted_with_its_students(school, room):
             await client.classrooms.delete_student_data(room.ids[name])
 
     await assert_follow({"lesson": make}, change)
+
+
+async def test_the_next_lesson_is_found_although_more_follow_than_are_read(
+    school, room, monkeypatch
+):
+    make, begins_ms = class_feeds(school, room)["lesson"], []
+    for names, days in ((("Cem", "Dana"), 1), (("Ana", "Ben"), 8)):
+        school.node.advance(days * DAY_MS)
+        for name in names:
+            await room.hand_in(name, 2, "It sinks")
+        begins_ms.append(school.node.elapsed_ms)
+    read_page = lessons._read_page
+    monkeypatch.setattr(lessons, "MOST_ROWS", 1)
+    monkeypatch.setattr(
+        lessons, "_read_page", lambda client, **asked: read_page(client, **asked | {"page_size": 1})
+    )
+    later_ms = (await records_of(make()))["record"]["later_ms"]
+    assert later_ms == pytest.approx(begins_ms[0], abs=60_000, rel=0)
 
 
 async def test_tasks_are_deleted_and_others_fail_or_wait(school):

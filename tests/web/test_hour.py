@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import time
 from types import SimpleNamespace
 from unittest.mock import AsyncMock, Mock
@@ -12,7 +13,8 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.web.topics.cluster import ClusterFeed, same_data
-from gaia_grpc.web.topics.hour import LOST_AFTER, STEP_MS, Hour
+from gaia_grpc.web.topics.hour import HOUR_MS, LOST_AFTER, STEP_MS, Hour
+from tests.support.served_peer import eventually
 
 BEGIN_MS = 1_800_000_000_000
 
@@ -183,3 +185,41 @@ def test_a_new_step_has_nothing_of_the_last_one() -> None:
     for watch in (used, new):
         watch.look(peer("n2", "n2", 1_400), waiting=3)
     assert list(used.steps.items())[1:] == list(new.steps.items())
+
+
+def test_a_leader_that_is_elected_again_between_two_looks_is_no_event():
+    watch = Watch()
+    for term in (1, 2, 2):
+        watch.look(peer("n1", "n1", term=term))
+    assert watch.events == []
+
+
+async def test_the_feed_has_the_queue_once_it_is_read_and_keeps_only_an_hour(monkeypatch):
+    clock = SimpleNamespace(now_ms=BEGIN_MS, perf_counter=time.perf_counter)
+    clock.time_ns = lambda: clock.now_ms * 1_000_000
+    for name in ("cluster.time", "hour.time"):
+        monkeypatch.setattr(f"gaia_grpc.web.topics.{name}", clock)
+    for name in ("READ_INTERVAL_S", "LOOK_INTERVAL_S"):
+        monkeypatch.setattr(f"gaia_grpc.web.topics.cluster.{name}", 0.001)
+    client = Mock()
+    client.tasks.stats = AsyncMock(side_effect=UnavailableError("no leader"))
+    client.cluster.statuses = AsyncMock(return_value={"a": peer("n1", "n1")})
+    feed = ClusterFeed(client)
+
+    async def first_with(fits):
+        await eventually(lambda: fits(feed.read(0)[0]))
+        return feed.read(0)[0]
+
+    running = asyncio.create_task(feed.run())
+    try:
+        assert (await first_with(lambda found: found["hour"]))["queue"] is None
+        client.tasks.stats = AsyncMock(return_value=task_pb2.GetQueueStatsResponse(pending=7))
+        client.cluster.statuses.return_value = {"a": peer("n2", "n2", term=2)}
+        found = await first_with(lambda found: found["events"])
+        assert (found["queue"], found["hour"][0]["waiting"]) == ({"pending": "7"}, 7)
+        clock.now_ms += HOUR_MS + STEP_MS
+        found = await first_with(lambda found: found["hour"][-1]["begin_ms"] > BEGIN_MS)
+        assert (len(found["hour"]), found["events"]) == (1, [])
+    finally:
+        running.cancel()
+        await asyncio.wait([running])

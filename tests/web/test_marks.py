@@ -3,6 +3,7 @@
 import asyncio
 from types import SimpleNamespace
 
+import pytest
 from gaia.answer.v1.answer_pb2 import WatchAnswersResponse
 
 from gaia_grpc.client.calls.answer_changes import Changes
@@ -33,13 +34,21 @@ async def test_hand_ins_share_a_read_and_a_mark_gets_its_own(monkeypatch):
     assert reads == [0] * (1 + marks.HAND_INS_AT_ONCE) + [1]
 
 
-async def test_the_last_question_that_goes_while_the_stream_is_broken_gets_a_read(monkeypatch):
+@pytest.mark.parametrize(
+    "update",
+    [
+        Changes(False, WatchAnswersResponse(removed_question_ids=["float"])),
+        Changes(True, WatchAnswersResponse()),
+    ],
+    ids=["told", "while the stream is broken"],
+)
+async def test_the_last_question_that_goes_gets_a_read(monkeypatch, update):
     reads = []
 
     async def watch(*_):
         yield Changes(True, WatchAnswersResponse(questions=[{"question_id": "float"}]))
         await eventually(lambda: reads)
-        yield Changes(True, WatchAnswersResponse())
+        yield update
         await asyncio.Event().wait()
 
     async def read():

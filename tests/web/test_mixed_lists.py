@@ -83,6 +83,11 @@ def test_a_limit_is_the_reason_only_if_it_holds_every_worker(mix):
     assert reason(*mix("UNHEALTHY", "NO_AFFINITY")) == "no_worker"
 
 
+def test_no_reason_is_given_while_some_sessions_are_not_explained():
+    unfit = [{"obstacles": ["ASSIGNMENT_OBSTACLE_UNHEALTHY"]}]
+    assert reason_of(ExplainAssignmentResponse(explanations=unfit, total_sessions=2)) == ""
+
+
 def test_one_recent_lead_keeps_the_older_ones_of_its_class(mix):
     ends_ms = mix(EARLY_END_MS + 1, EARLY_END_MS + 1_000)
     sets = {str(at): QuestionSet(lead_end_ms=at, paced_question_id="q") for at in ends_ms}

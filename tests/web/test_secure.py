@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
+from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -14,7 +15,9 @@ from gaia.access.v1 import access_pb2
 from gaia.metrics.v1 import metrics_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import Client
+from gaia_grpc.client import LINEARIZABLE, LOCAL, Client
+from gaia_grpc.errors import UnavailableError
+from gaia_grpc.web import access
 from gaia_grpc.web import site as sites
 from gaia_grpc.web import socket as sockets
 from gaia_grpc.web.app import create_app
@@ -23,19 +26,20 @@ from gaia_grpc.web.server import _listen
 from tests.services.test_access import BATCH
 from tests.support.failed_flow import fail_flow
 from tests.support.secure_peer import add, as_, serve_school
-from tests.support.served_peer import TIMEOUT_S, ServedPeer
+from tests.support.served_peer import TIMEOUT_S, ServedPeer, eventually
 from tests.web.support import Socket, open_socket
 
 
 class Pages:
     """A web process within the test, and the peer that it shows."""
 
-    def __init__(self, peer: ServedPeer, address: str) -> None:
+    def __init__(self, peer: ServedPeer, site: sites.Site, address: str) -> None:
         self.peer = peer
+        self.site = site
         self._web: Any = SimpleNamespace(address=address)
 
-    def visit(self, token: str) -> Any:
-        return open_socket(self._web, token)
+    def visit(self, token: str, **options: Any) -> Any:
+        return open_socket(self._web, token, **options)
 
 
 @pytest.fixture
@@ -63,7 +67,7 @@ async def pages(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> AsyncIterato
                 )
                 server = uvicorn.Server(options)
                 serving = asyncio.create_task(server._serve([listener]))
-                yield Pages(peer, f"127.0.0.1:{listener.getsockname()[1]}")
+                yield Pages(peer, site, f"127.0.0.1:{listener.getsockname()[1]}")
                 await site.send_away()
                 server.should_exit = True
                 await serving
@@ -186,3 +190,73 @@ async def test_only_an_operator_cancels_pauses_and_resumes_and_the_audit_names_t
     own = [each.method for each in audit.events if each.principal_id == "operator-pat-token"]
     methods = {each.rpartition("/")[2] for each in own}
     assert methods == {"CancelTask", "PauseTaskType", "ResumeTaskType"}
+
+
+@pytest.fixture
+def outage(pages, monkeypatch):
+    """Decides which reads of a visitor's token fail, and what the process knows of the peers."""
+    outage = SimpleNamespace(failing=[], on_failure=lambda _: None, timeouts_s=[])
+    outage.state = {"now_ms": 0, "live": True, "writable": True}
+    client_of = access.client_of
+
+    async def call(client, method, request, **options):
+        if request.consistency == LINEARIZABLE:
+            outage.timeouts_s.append(options["timeout"])
+        if request.consistency in outage.failing:
+            outage.on_failure(request.consistency)
+            raise UnavailableError("no answer")
+        return await client.call(method, request)
+
+    async def three_checks():
+        count = len(outage.timeouts_s)
+        await eventually(lambda: len(outage.timeouts_s) >= count + 3)
+
+    outage.three_checks = three_checks
+    monkeypatch.setattr(
+        access, "client_of", lambda *who: SimpleNamespace(call=partial(call, client_of(*who)))
+    )
+    monkeypatch.setattr(pages.site.cells.own.pulse, "state", lambda: dict(outage.state))
+    monkeypatch.setattr(sockets, "HEARTBEAT_S", 0.01)
+    return outage
+
+
+async def test_without_a_majority_an_operator_only_sees_the_peers_until_it_is_back(pages, outage):
+    outage.failing = [LINEARIZABLE]
+    for token in ("teacher-kim-token", "nobody-has-this-token"):
+        async with pages.visit(token) as socket:
+            assert await socket.closed_with() == sockets.TRY_LATER
+    async with pages.visit("operator-pat-token", max_queue=None) as socket:
+        assert (await socket.receive("welcome"))["only_status"]
+        found = await subscribed(socket, "cluster")
+        assert (set(found), len(found["peers"])) == ({"type", "id", "peers"}, 1)
+        await outage.three_checks()
+        assert (await subscribed(socket, "sessions")).get("code") == "UNAVAILABLE"
+        await socket.send(type="act", id="a", do="pause", task_type="grade", reason="a bad prompt")
+        assert (await socket.receive("done", "error", name="a")).get("code") == "UNAVAILABLE"
+        outage.failing = []
+        assert await socket.closed_with() == sockets.GOING_AWAY
+
+
+async def test_an_operators_socket_ends_only_if_the_peers_answer_all_but_its_token(pages, outage):
+    async with pages.visit("operator-pat-token", max_queue=None) as socket:
+        assert not (await socket.receive("welcome"))["only_status"]
+        await outage.three_checks()
+        for before, after in ((False, False), (False, True), (True, False)):
+
+            def end_outage(consistency, is_live=after):
+                if consistency == LOCAL:
+                    outage.failing, outage.state["live"] = [], is_live
+
+            outage.failing, outage.state["live"] = [LINEARIZABLE, LOCAL], before
+            outage.on_failure = end_outage
+            await outage.three_checks()
+        outage.failing, outage.state["live"] = [LINEARIZABLE, LOCAL], True
+        outage.on_failure = lambda _: None
+        assert await socket.closed_with() == sockets.TRY_LATER
+
+
+async def test_a_visitor_waits_briefly_for_a_majority_only_if_a_peer_says_it_is_lost(pages, outage):
+    for live, writable in ((True, True), (False, False), (True, False)):
+        outage.state |= {"live": live, "writable": writable}
+        await pages.site.identify("teacher-kim-token")
+    assert outage.timeouts_s == [access.ASK_TIMEOUT_S] * 2 + [access.BRIEF_TIMEOUT_S]

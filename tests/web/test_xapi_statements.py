@@ -50,6 +50,11 @@ def test_only_the_account_of_a_server_names_its_system():
     assert ids(account, Sender("math", lms="m")) == ("m:17", "m:oak.example:17")
     assert ids(account, DEVICE) == ("ben", "")
     assert ids({"mbox": "mailto:ana@oak.example"}) == ("ana@oak.example", "")
+    assert ids({"mbox": "mailto:ana@oak.example"}, Sender("math", lms="m")) == (
+        "m:ana@oak.example",
+        "",
+    )
+    assert ids(account, Sender("math", same_people=True)) == ("17", "")
     odd = [{"account": {"homePage": f"https://oak.example/?{at}", "name": "17"}} for at in "ab"]
     assert [ids(each)[1][:8] for each in odd] == ["account-"] * 2
     assert ids(odd[0]) != ids(odd[1])
@@ -94,6 +99,26 @@ def test_errors_of_one_time_go_back_in_steps_for_each_student():
         assert ages_s(read(*quiz, reports=reports)) == [30, 30, 65, 65, 100, 100]
     long_quiz = ages_s(read(*[to_question(each, 600) for each in range(200)]))
     assert (len(long_quiz), max(long_quiz)) == (200, 55 * 60)
+
+
+@pytest.mark.parametrize(
+    "actors",
+    [
+        [{"mbox": f"mailto:{name}@oak.example"} for name in ("ana", "ben")],
+        [{"account": {"homePage": f"https://{at}.example", "name": "17"}} for at in ("oak", "elm")],
+    ],
+    ids=["addresses", "home pages"],
+)
+def test_the_quizzes_of_two_people_are_two_reports(actors):
+    quiz = [to_question(each) | {"actor": actor} for each, actor in enumerate(actors * 2)]
+    assert ages_s(read(*quiz)) == [30, 30, 65, 65]
+
+
+def test_without_an_lms_the_address_names_the_classroom_and_not_the_course():
+    course = in_course("https://oak.example/course/view.php?id=2")
+    statement = answer(context=course, timestamp=timestamp())
+    [batch] = read(statement, sender=Sender("math", "5b")).request.batches
+    assert batch.classroom_id == "5b"
 
 
 def test_a_quiz_in_single_requests_is_one_report():

@@ -13,7 +13,12 @@ import uvicorn
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.errors import FailedPreconditionError, NotFoundError, UnavailableError
+from gaia_grpc.errors import (
+    FailedPreconditionError,
+    NotFoundError,
+    PermissionDeniedError,
+    UnavailableError,
+)
 from gaia_grpc.web.access import Tokens
 from gaia_grpc.web.app import create_app
 from gaia_grpc.web.config import WebConfig
@@ -29,6 +34,7 @@ from tests.support.fake_node import FakeNode
 from tests.support.patience import PATIENCE_S
 from tests.support.quick_run import few
 from tests.support.served_peer import serve_peer
+from tests.web import statements
 from tests.web.join.room import ANSWERS, FREE, LEAVE, ON, Device, open_room
 from tests.web.lesson import until
 
@@ -83,6 +89,32 @@ async def test_names_are_short_and_told_apart_and_a_student_without_one_is_not_o
         "Ben": False,
     }
     assert "Okafor" not in ben.told
+
+
+async def test_only_a_device_that_joined_is_told_the_present_name_of_its_student(door):
+    await door.client.classrooms.put("5b", name="5b", student_ids=["s-1"])
+    door.site.names.remember({"s-1": Name("Anna", "Berg")})
+    anna = await Device(door.http).join((await door.client.joining.open("5b")).code, "Anna")
+    assert (await anna.post("/join/name"))["name"] == "Anna"
+    await door.client.own_classes.change("5b", names={"s-1": "Hanna Ott"})
+    assert (await anna.post("/join/name"))["name"] == "Hanna"
+    assert (await door.http.get("/join/name", headers=anna.headers)).status_code == 405
+    app = Device(door.http, Authorization=f"Bearer {TOKENS.app}")
+    of_an_lms = door.site.entrance.seal.close(
+        passes.Pass("holder", "", "s-1", "5b", "gaia", "", 2**32)
+    )
+    for device in (app, Device(door.http, Authorization=f"Bearer {of_an_lms}")):
+        assert await device.post("/join/name") == "ROLE"
+
+
+async def test_a_statement_is_to_be_sent_again_unless_its_student_is_refused(door, monkeypatch):
+    refused = PermissionDeniedError("another class", reason="NOT_YOUR_CLASS")
+    publish = AsyncMock(side_effect=[UnavailableError("no leader"), refused])
+    monkeypatch.setattr(door.site.entrance, "publish", publish)
+    headers = {"Authorization": f"Bearer {TOKENS.app}"}
+    for wanted in ((503, None), (200, "not_your_class=1")):
+        sent = await door.http.post("/xapi/statements", json=statements.answer(), headers=headers)
+        assert (sent.status_code, sent.headers.get("gaia-outcome")) == wanted
 
 
 async def test_one_device_gets_a_name_and_may_ask_again_after_the_code(door):

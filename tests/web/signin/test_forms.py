@@ -174,6 +174,7 @@ def test_the_custom_fields_of_a_launch(custom, groups, own_groups):
         '</members?page=2>; rel="next"',
         '</members?page=2>; rel="next last"',
         '</members?page=2>; REL="Next"',
+        '</members?page=9>; rel="last"; title="next term", </members?page=2>; rel="next"',
         '<https://oak.example/members>; rel="current",<https://oak.example/members?page=2>; '
         'rel="next",<https://oak.example/members?page=9>; rel="last"',
     ],
@@ -212,6 +213,12 @@ async def test_an_id_may_be_a_number_and_a_status_in_any_case():
         {"user_id": True, "roles": ["Learner"]},
     )
     assert (members.teacher_ids, members.student_ids) == ({"oak:101"}, {"oak:0", "oak:ana"})
+    assert members.unclear_ids == set()
+
+
+async def test_a_member_without_a_name_gets_none():
+    ana, ben = ({"user_id": each, "roles": ["Learner"]} for each in ("ana", "ben"))
+    assert (await read(ana | {"name": "Ana Berg"}, ben)).names == {"oak:ana": ("Ana", "Berg")}
 
 
 @pytest.mark.parametrize(

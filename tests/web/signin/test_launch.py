@@ -343,6 +343,7 @@ async def test_nobody_is_removed_whose_entry_in_the_list_cannot_be_read(school):
     await launch(web, lms, "odd", "t")
     await press_open_board(web, await launch(web, lms, "even", "odd"))
     assert await members_of(school, "lms:odd") == ("odd t", "y z")
+    assert b"could not be read" in (await launch(web, lms, "odd", "odd")).body
     for each in people.values():
         each.status = "Enrolled"
     page = await launch(web, lms, "odd", "t")

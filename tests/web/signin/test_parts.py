@@ -70,6 +70,11 @@ def test_equal_given_names_get_as_much_more_as_tells_them_apart():
     assert [short_names(names)[each] for each in names] == list(expected.values())
 
 
+async def test_equal_whole_names_have_their_numbers_on_a_teachers_pages_too():
+    found = await Names().of([], "abc", {"a": "Li Wu", "b": "Li Wu", "c": "Ben Ott"})
+    assert [each["name"] for each in found.values()] == ["Li Wu 1", "Li Wu 2", "Ben Ott"]
+
+
 def test_a_student_and_a_teacher_with_one_id_stay_two_people(tmp_path):
     head = "SIS ID,First Name,Last Name,Username\n"
     (tmp_path / "Section.csv").write_text("SIS ID,Section Name\n1,5b\n")
