@@ -147,6 +147,21 @@ async def test_a_start_without_money_may_be_repeated_and_one_with_a_wrong_key_no
             with pytest.raises((StartupError, ConfigError)) as raised:
                 await grader.check()
             assert raised.type is kind, name
+        stand_in.usual = Says(mark="no JSON")
+        with pytest.raises(ConfigError, match="not the JSON asked for"):
+            await grader.check()
+        stand_in.usual = FAILURES["failed"].says
+        with pytest.raises(StartupError, match="has failed"):
+            await grader.check()
+
+
+async def test_a_start_ends_if_the_server_blames_the_field_store_even_without_it(stand_in):
+    """After these replies the server would grade, so a search that goes on passes the check."""
+    stand_in.script, grader = [DIALECTS["Gemini"][0]["store"]] * 6, stand_in.grader("openai")
+    async with aclosing(grader.provider):
+        with pytest.raises(ConfigError, match=NO_STORE):
+            await grader.check()
+    assert ["store" in call.body for call in stand_in.calls] == [True, False, False]
 
 
 async def test_the_options_for_azure_and_for_thinking_reach_the_server(stand_in):
@@ -258,3 +273,13 @@ def test_a_refused_account_is_told_from_a_busy_provider(status, body, text):
 def test_only_a_refusal_of_the_field_store_drops_it(text, names_store):
     error = status_error(400, {}, json.dumps({"error": {"message": text}}))
     assert (error.text == NO_STORE) == names_store
+
+
+@pytest.mark.parametrize("status", [401, 429, 500])
+def test_only_an_invalid_request_can_be_a_refusal_of_the_field_store(status):
+    assert status_error(status, {}, "Unsupported parameter: store").text != NO_STORE
+
+
+@pytest.mark.parametrize("status", [400, 401, 403, 404])
+def test_a_refusal_is_final_even_if_it_names_a_time_to_wait(status):
+    assert status_error(status, {"retry-after": "5"}, "").trouble is Trouble.REJECTED
