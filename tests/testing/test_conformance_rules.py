@@ -1,10 +1,12 @@
-"""How the conformance test judges large payloads and results, with stand-ins for the cluster."""
+"""How the conformance test causes faults and judges results, with stand-ins for the cluster."""
 
 from types import SimpleNamespace
+from unittest.mock import MagicMock
 
 import pytest
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.testing._conformance import _run
 from gaia_grpc.testing._conformance._programs import Program
 from gaia_grpc.testing._conformance._run import Course
 from gaia_grpc.testing._conformance._work import FITTING, LARGE, OVERSIZED, SPACED, Work
@@ -89,3 +91,70 @@ def test_a_large_task_counts_only_if_its_worker_has_ended_it(tmp_path, end, rule
     work.wait(lambda: False)
     work.check_tasks(worker)
     assert list(worker.broken) == rules
+
+
+@pytest.mark.parametrize(
+    ("fault", "balanced", "discovers"),
+    [("kill-leader", False, None), ("kill-leader", True, "false"), ("slow-line", False, "false")],
+)
+def test_an_sdk_may_discover_peers_unless_it_would_evade_the_test(
+    monkeypatch, fault, balanced, discovers
+):
+    for name in ("InjuredCluster", "Work", "Lines", "Tokens", "Course"):
+        monkeypatch.setattr(_run, name, MagicMock())
+    monkeypatch.setattr(_run, "find_credentials", lambda _: None)
+    worker = MagicMock(role="worker", broken={})
+    _run.run_test([worker], [fault], print, balanced=balanced)
+    [variables] = worker.start.call_args.args
+    assert variables.get("GAIA_DISCOVER_PEERS") == discovers
+
+
+@pytest.mark.parametrize(
+    ("role", "faults", "untested"),
+    [
+        ("sender", ["slow-line"], ["slow-line"]),
+        ("sender", ["slow-line", "kill-leader"], []),
+        ("worker", ["slow-line"], []),
+    ],
+)
+def test_a_program_is_not_tested_if_no_fault_concerns_it(
+    tmp_path, monkeypatch, role, faults, untested
+):
+    monkeypatch.setattr(_run, "_run_on_new_cluster", MagicMock())
+    _run.run_test([program := Program(role, "true", role, tmp_path)], faults, print)
+    assert list(program.untested) == untested
+
+
+class InstantCourse(Course):
+    """Its rounds take no time. Each notes the programs whose responses are lost."""
+
+    def __init__(self, *programs):
+        self.lost, self.rounds = set(), []
+        self.work, self.lines = MagicMock(rounds=0), MagicMock()
+        self.work.sound = lambda role="": [each for each in programs if role in ("", each.role)]
+        self.lines.lose_responses = self.lost.update
+        self.lines.open = lambda _: self.lost.clear()
+        super().__init__(MagicMock(), self.lines, self.work, None)
+
+    def _round(self):
+        self.rounds.append(set(self.lost))
+        for program in self.work.sound():
+            program.done += program.name not in self.lost or program.name == "hasty"
+
+
+def test_senders_lose_responses_beyond_their_deadlines_and_the_others_briefly(tmp_path):
+    roles = {"sender": "sender", "hasty": "sender", "worker": "worker"}
+    programs = [Program(role, "true", name, tmp_path) for name, role in roles.items()]
+    (course := InstantCourse(*programs)).injure("lose-responses")
+    lost_s = [sum(name in each for each in course.rounds) for name in roles]
+    assert lost_s == [12, 12, 2]
+    assert [list(each.untested) for each in programs] == [[], ["lose-responses"], []]
+
+
+def test_no_session_fails_while_the_line_is_slow():
+    course, settings, on_slow_line = InstantCourse(), {}, {}
+    course.work.change = settings.update
+    course.work.enqueue_large = list
+    course.lines.slow_down = lambda _: on_slow_line.update(settings)
+    course.injure("slow-line")
+    assert [each["session.failed_after"] for each in (on_slow_line, settings)] == ["10m", "30s"]
