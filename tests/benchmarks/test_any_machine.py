@@ -3,6 +3,7 @@
 import os
 import shutil
 import time
+from types import SimpleNamespace
 
 import pytest
 
@@ -10,6 +11,7 @@ from gaia_grpc.benchmarks import figures
 from gaia_grpc.benchmarks.bed import make_bed
 from gaia_grpc.benchmarks.queue import register_session
 from gaia_grpc.benchmarks.run import measure_sync
+from gaia_grpc.common import syncing
 from gaia_grpc.testing import Cluster
 
 
@@ -23,7 +25,9 @@ async def test_a_session_stays_alive_in_a_case_that_outlasts_the_timeouts():
 
 def test_the_disk_is_measured_without_fdatasync(monkeypatch):
     monkeypatch.delattr(os, "fdatasync", raising=False)
-    assert len(measure_sync(2)) == 2
+    monkeypatch.setattr(syncing, "sys", SimpleNamespace(platform="freebsd14"))
+    monkeypatch.setattr(os, "fsync", (synced := []).append)
+    assert len(measure_sync(2)) == len(synced) == 2
 
 
 @pytest.fixture

@@ -5,21 +5,24 @@ from __future__ import annotations
 import asyncio
 import io
 import os
+import socket
 import sys
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from pathlib import Path
+from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 
-from gaia_grpc.benchmarks import dialog
-from gaia_grpc.benchmarks.bed import make_bed
+from gaia_grpc.benchmarks import dialog, others, run
+from gaia_grpc.benchmarks.bed import Cost, make_bed
 from gaia_grpc.benchmarks.load import repeat
 from gaia_grpc.benchmarks.others import compare as comparison
 from gaia_grpc.benchmarks.others import dbos, install, steps, temporal, turns
 from gaia_grpc.benchmarks.others.compare import CYCLES, ETCD, GAIA, WRITES, compare
 from gaia_grpc.benchmarks.others.etcd import encode_put
-from gaia_grpc.benchmarks.others.install import MissingError, find_program
+from gaia_grpc.benchmarks.others.install import MissingError, find_conda_program, find_program
 from gaia_grpc.benchmarks.others.system import System, run_program, run_server
 from gaia_grpc.errors import InvariantError
 from gaia_grpc.testing import Cluster
@@ -80,6 +83,30 @@ def test_an_installed_program_is_taken(tmp_path: Path, monkeypatch: pytest.Monke
     program.chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path))
     assert find_program("etcd", "etcd-server") == [str(program)]
+    assert find_conda_program("etcd", "etcd-server") == str(program)
+
+
+def test_a_program_of_conda_forge_is_fetched_once_and_only_with_consent(tmp_path, monkeypatch):
+    root, commands = tmp_path / "gaia/bench/package", []
+
+    def fetch(command):
+        commands.append(command)
+        root.mkdir(parents=True, exist_ok=True)
+
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(install, "_run", fetch)
+    monkeypatch.setattr(install, "_may_fetch", lambda: False)
+    monkeypatch.setattr(install.shutil, "which", (installed := {}).get)
+    with pytest.raises(MissingError, match="install program, or micromamba"):
+        find_conda_program("program", "package")
+    installed["micromamba"] = "micromamba"
+    with pytest.raises(MissingError, match="declined"):
+        find_conda_program("program", "package")
+    monkeypatch.setattr(install, "_may_fetch", lambda: True)
+    for _ in range(2):
+        assert find_conda_program("program", "package") == str(root / "bin/program")
+    [command] = commands
+    assert command[-4:] == ["--override-channels", "--channel", "conda-forge", "package"]
 
 
 def test_without_debian_the_user_is_told_what_to_install(
@@ -110,7 +137,7 @@ def test_in_a_terminal_the_user_is_asked_once_before_downloads(
 ):
     programs = []
 
-    def run(command):
+    def fetch(command):
         programs.append("pip" if "pip" in command else command[0])
         raise MissingError("no network")
 
@@ -118,7 +145,7 @@ def test_in_a_terminal_the_user_is_asked_once_before_downloads(
     request.addfinalizer(install._may_fetch.cache_clear)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(install.shutil, "which", {"apt-get": "apt-get"}.get)
-    monkeypatch.setattr(install, "_run", run)
+    monkeypatch.setattr(install, "_run", fetch)
     monkeypatch.setattr(sys, "stdin", stream(typed))
     monkeypatch.setattr(sys, "stderr", shown := stream())
     cause = "no network" if fetches else "declined"
@@ -220,6 +247,8 @@ async def test_temporal_stays_on_loopback_and_checks_no_version(tmp_path, monkey
         assert own == {"TEMPORAL_VERSION_CHECK_DISABLED": "1"}
         assert "--dynamic-config-value=frontend.enableServerVersionCheck=false" in command
         assert ("--sqlite-pragma=journal_mode=WAL" in command) == is_tuned
+        assert f"--db-filename={tmp_path / 'temporal.db'}" in command  # else it stores nothing
+        assert environment["PYTHONPATH"].endswith(f"{os.pathsep}{tmp_path}")
         yield 0
 
     monkeypatch.setenv("TEMPORAL_ADDRESS", "127.0.0.1:1")
@@ -239,11 +268,106 @@ async def test_a_chat_that_forgets_its_history_is_not_counted():
 
 
 @pytest.mark.slow
-async def test_the_entries_and_bytes_of_a_turn_are_counted(monkeypatch):
+async def test_the_entries_and_bytes_of_a_turn_are_counted(monkeypatch, tmp_path):
     monkeypatch.setattr(turns, "CHATS", 2)
     monkeypatch.setattr(dialog, "LATE_TURN", 1)
     monkeypatch.setattr(dialog, "MEASURED_TURNS", 1)
     async with make_bed(Cluster(1), quick=True) as bed:
         alone, together, *ratios = await dialog.long_chat(bed)
+        monkeypatch.setattr(f"{others.__name__}.own._start_peers", lambda _: nullcontext(bed))
+        async with comparison.CHAT_SYSTEMS[comparison.DIALOG](tmp_path) as system:
+            compared = await system.measure(4, 1)
+    assert (compared[turns.RATE].tasks, compared[turns.LONE].tasks) == (4, 1)
     assert min(alone.value, together.value) >= 3  # at least a message, a claim and a result
     assert len(ratios) == (2 if sys.platform == "linux" else 1)
+
+
+async def start_chat(key):
+    history = []
+
+    async def ask(message_id, text):
+        history.extend([text, turns.mock_model([*history, text])])
+        return history[-1]
+
+    return ask
+
+
+@pytest.mark.parametrize("has_proc", [True, False])
+async def test_a_late_turn_is_compared_with_an_early_one(monkeypatch, has_proc):
+    measured = []
+
+    async def measure(bed, chats, count):
+        """A turn costs as many milliseconds as its number, and the square of that in bytes."""
+        measured.append((len(chats), turn := chats[0].turns + 1))
+        await turns.talk_together(chats, count)
+        return dialog.TurnCost(Cost(count, 1e3 * turn, 0, 0, 0), 4, has_proc * turn**2)
+
+    monkeypatch.setattr(dialog, "run_chats", lambda _: nullcontext(start_chat))
+    monkeypatch.setattr(dialog, "_measure", measure)
+    _, _, *ratios = await dialog.long_chat(SimpleNamespace(scaled=lambda count: count // 10))
+    assert measured == [(1, 10), (1, 200), (32, 2)]
+    assert [each.value for each in ratios] == ([20, 400] if has_proc else [20])
+    assert ratios[0].name.endswith("at turn 200, compared with turn 10")
+
+
+@pytest.mark.skipif(not os.path.exists("/proc/self"), reason="needs Linux: /proc")
+def test_the_bytes_that_a_connection_receives_are_counted():
+    with (
+        socket.create_server(("127.0.0.1", 0)) as server,
+        socket.create_connection(server.getsockname()) as sender,
+        server.accept()[0] as receiver,
+    ):
+        sender.sendall(bytes(20_000))
+        receiver.recv(20_000, socket.MSG_WAITALL)
+        assert dialog.received_bytes() >= 20_000
+
+
+@pytest.mark.parametrize(("asked", "counted"), [(100, 96), (8, 32)])
+async def test_all_chats_share_the_turns_and_each_has_at_least_one(asked, counted):
+    found = await turns.measure_turns(start_chat, iter([1, 4]).__next__, asked, 1)
+    assert found[turns.RATE][1:3] == (counted, pytest.approx(3e6 / counted))
+
+
+@pytest.mark.parametrize(("quick", "rounds"), [(False, [5, 3]), (True, [1, 1])])
+async def test_chats_get_fewer_rounds_than_the_other_systems(quick, rounds):
+    def start(folder):
+        return nullcontext(steps.StepSystem(AsyncMock(return_value={})))
+
+    systems, told = dict.fromkeys((comparison.TYPED, comparison.DIALOG), start), []
+    await compare(systems, quick=quick, tell=told.append)
+    assert [sum(line.startswith(name) for line in told) for name in systems] == rounds
+
+
+async def test_the_chats_of_dbos_have_their_own_program(fake_dbos_app, monkeypatch):
+    fake_dbos_app.with_stem("fake_chat").write_text("raise SystemExit('no chat')")
+    monkeypatch.setattr(dbos, "CHAT_APP", "fake_chat")
+    start = comparison.CHAT_SYSTEMS[comparison.DBOS_CHAT]
+    _, left_out = await compare({"it": start}, quick=True, tell=print)
+    assert left_out == ["it: DBOS failed: no chat"]
+
+
+@pytest.mark.parametrize(
+    ("only", "cases", "systems"),
+    [
+        ("failover", ["failover"], []),
+        ("overload", ["overload", *run.FLOODS], []),
+        ("dialog", ["dialog"], [{*comparison.CHAT_SYSTEMS}]),
+        ("etcd", [], [{ETCD}]),
+        ("peers", [], [{*comparison.SYSTEMS}]),
+    ],
+)
+async def test_a_named_case_runs_with_what_belongs_to_it(monkeypatch, only, cases, systems):
+    ran, compared = {}, AsyncMock(return_value=([], []))
+
+    async def run_case(report, name, case, bed):
+        ran[name] = bed.flood_s
+
+    bed = SimpleNamespace(scaled=lambda _: 0, flood_s=60)
+    monkeypatch.setattr(run, "Cluster", lambda *_, **__: None)
+    monkeypatch.setattr(run, "make_bed", lambda *_, **__: nullcontext(bed))
+    monkeypatch.setattr(run, "with_machine_speed", lambda measuring: measuring)
+    monkeypatch.setattr(run, "_run_case", run_case)
+    monkeypatch.setattr(run, "compare", compared)
+    await run.run_benchmarks([only], quick=True, tell=print, flood_s=7)
+    assert ran == dict.fromkeys(cases, 7)
+    assert [{*call.args[0]} for call in compared.call_args_list] == systems
