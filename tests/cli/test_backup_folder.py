@@ -7,6 +7,7 @@ import os
 import re
 import tarfile
 import tempfile
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from types import SimpleNamespace
@@ -261,8 +262,11 @@ def test_backups_from_before_a_restore_go_once_the_new_cluster_has_enough(
     gaia, tmp_path, setup, monkeypatch, keep
 ):
     def back_up(day):
-        made = json.loads(gaia("backup", str(tmp_path), *keep, *setup[1], "--json")[1])["file"]
-        Path(made).rename(tmp_path / name(day))
+        before = [each for each in (*lost, *others) if each.exists()]
+        code, out, noted = gaia("backup", str(tmp_path), *keep, *setup[1], "--json")
+        named = set(re.findall("deleted (.*), from before a restore", noted))
+        assert (code, named) == (0, {str(each) for each in before if not each.exists()})
+        Path(json.loads(out)["file"]).rename(tmp_path / name(day))
         return [each.exists() for each in (*lost, *others)]
 
     monkeypatch.setattr(StateMachine, "former_cluster_ids", ("running", "lost"))
@@ -277,7 +281,41 @@ def test_backups_from_before_a_restore_go_once_the_new_cluster_has_enough(
         tmp_path / "setup-running",
     ]
     assert back_up(10) == back_up(11) == [True] * 7
-    assert back_up(13) == [False] * 2 + [True] * 5
+    assert back_up(13) == back_up(14) == [False] * 2 + [True] * 5
+    # A file that somebody has named stays, and so do the copies that its restore needs.
+    assert back_up(15) == [False, False, True, False, False, True, True]
+
+
+def test_backups_from_before_a_restore_stay_while_a_skip_is_on_probation(
+    gaia, tmp_path, monkeypatch
+):
+    download = backup.download_backup
+    monkeypatch.setattr(StateMachine, "former_cluster_ids", ("lost",))
+    lost = put(tmp_path / name(1), "lost", 1, 1)
+    monkeypatch.setattr(
+        backup, "download_backup", lambda *words: replace(download(*words), held_indexes=(1,))
+    )
+    assert (gaia("backup", str(tmp_path), "--keep", "1")[0], lost.exists()) == (0, True)
+
+
+def test_an_unreadable_file_does_not_hide_a_later_backup_with_a_date_in_the_future(tmp_path):
+    put(tmp_path / name(1), "north", 1, 10)
+    (tmp_path / name(2)).touch()
+    newest = put(tmp_path / FUTURE, "north", 1, 20)
+    assert backups.find_newest(tmp_path) == newest
+
+
+@pytest.mark.parametrize(
+    ("options", "cause"),
+    [
+        ("--also etc", "--also needs --keep"),
+        ("--keep 1", "--keep: "),
+        ("--keep-days 1", "--keep-days: "),
+    ],
+)
+def test_the_options_for_a_folder_are_refused_for_a_file(tmp_path, capsys, options, cause):
+    code = main(["backup", str(tmp_path / "file"), *options.split(), "--cluster", "127.0.0.1:1"])
+    assert (code, cause in capsys.readouterr().err) == (2, True)
 
 
 def test_each_skip_on_probation_holds_the_backups_from_before_it():

@@ -88,6 +88,8 @@ def test_it_shows_the_keys_of_evicted_tasks_and_warns_from_eighty_percent_on(
         task_pb2.GetQueueStatsResponse(evicted_keys_ratio=ratio),
     ]
     monkeypatch.setattr("gaia_grpc.cli.upkeep.memory.ask", lambda *_: answers.pop(0))
-    found = [each for each in check_memory([], [], 1) if "idempotency keys" in each.text]
+    memory, *found = check_memory([], [], 1)
+    assert memory.subject == "memory"
     assert [each.warning for each in found] == warnings
+    assert ["shorten task.retention" in each.text for each in found] == warnings
     assert all(f"{100 * ratio:.0f} %" in each.text for each in found)

@@ -77,3 +77,9 @@ def test_the_doors_file_names_the_encoding_of_the_names(table, key, tmp_path):
     with pytest.raises(ConfigError, match=r'line 2 shows: .*encoding = "cp1252"'):
         read("")
     assert read('encoding = "cp1250"').students[key].full == "Ana Kovač"
+
+
+def test_another_fault_of_a_file_brings_no_advice_on_encodings(tmp_path, capsys):
+    (tmp_path / "set.xlsx").write_bytes(b"PK\x03\x04 cut off")
+    assert main(["sets", "import", "5b", "set.xlsx", "--dry-run"]) == 1
+    assert "--encoding" not in capsys.readouterr().err

@@ -1,6 +1,7 @@
 """`gaia repair` blanks one failing entry or refuses, and `gaia doctor` points to it."""
 
 import json
+import re
 import shlex
 from contextlib import closing
 from dataclasses import replace
@@ -187,6 +188,8 @@ def test_force_first_prints_what_may_be_lost(failed, run, monkeypatch, capsys):
     assert "  2 enqueue_tasks from c-1\n  1 enqueue_tasks from lms\n" in said
     assert "  1 unknown from app\n" in said
     assert "1 later command may change" in said
+    assert re.search("n1 may have applied.*These requests may have been acknowledged", said)
+    assert ("may go to other requests" in said, "those of the entry" in said) == (True, False)
     blank, printed = repair._blank_first, []
     monkeypatch.setattr(
         repair, "_blank_first", lambda *at: (printed.append(capsys.readouterr().err), blank(*at))
@@ -195,6 +198,17 @@ def test_force_first_prints_what_may_be_lost(failed, run, monkeypatch, capsys):
     assert "from lms" in printed[0]
     assert stored(failed.path).entries[index - 1].kind is EntryKind.NOOP
     assert run(index, "--yes")[0] == 0, "an interrupted repair is repeated"
+
+
+@pytest.mark.parametrize(
+    ("further", "text"),
+    [(0, "  1 enqueue_tasks from an unknown sender"), (1, "--force lists at a peer that has it")],
+)
+def test_force_says_what_it_does_not_know(failed, run, further, text):
+    index = failed.add(**(HARMLESS if further else POISONED)) + further
+    failed.store(applied=index)
+    said = run(index, "--force")[1]
+    assert (text in said, "later command" in said) == (True, False)
 
 
 UNKNOWN = b"\xfa\x3f\x00"

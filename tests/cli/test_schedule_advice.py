@@ -12,6 +12,7 @@ from gaia_grpc.cli.upkeep.queue import check_queue
 from gaia_grpc.client import connect_blocking
 from gaia_grpc.client._tasks._schedules import step_warning
 from gaia_grpc.services.due_times import times_after
+from tests.client.recording_peer import RecordingPeer
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 
@@ -91,3 +92,19 @@ def test_the_doctor_does_not_advise_cancelling_a_finished_task(gaia, cluster3):
             assert status.last_task_id not in advice()
         finally:
             client.schedules.delete("stuck")
+
+
+async def test_the_doctor_names_each_schedule_that_does_not_run_and_its_remedy():
+    statuses = {
+        "running": {},
+        "resting": {"paused": True},
+        "orphan": {"paused": True, "stop_reason": "its creator is gone"},
+        "slow": {"last_skip_reason": "t-000000000007 was unfinished"},
+    }
+    schedules = [{"name": name, "status": status} for name, status in statuses.items()]
+    with RecordingPeer() as peer:
+        peer.responses["ListSchedules"] = [task_pb2.ListSchedulesResponse(schedules=schedules)]
+        resting, orphan, slow = await check_queue([peer.address], PATIENCE_S)
+    assert "`gaia schedules resume resting`" in resting.text
+    assert "orphan is stopped, as its creator is gone" in orphan.text
+    assert "`gaia tasks explain t-000000000007`" in slow.text

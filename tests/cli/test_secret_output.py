@@ -5,11 +5,16 @@ import os
 import subprocess
 import sys
 from contextlib import redirect_stdout
+from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 
+from gaia_grpc.cli import demo_web
 from gaia_grpc.cli.main import main
+from gaia_grpc.cli.secure.invitation import tell_others
 from gaia_grpc.cli.secure.secret_output import print_or_withhold
+from gaia_grpc.errors import StartupError
 from gaia_grpc.testing import Cluster, free_ports, peer_environment
 from tests.cli.test_up import free_base_port
 from tests.support.local_cluster import until
@@ -43,6 +48,7 @@ def redirected(cluster, tmp_path, monkeypatch):
         "access add prometheus --role reader",
         "access add pat --role operator --link --to {folder}",
         "access renew operator",
+        "access renew operator --link --to {folder}",
         "access show {file} --token",
         "access recover --data-dir {peer.data_dir} --peer {peer.peer_address}",
         "peers invite",
@@ -68,6 +74,32 @@ def test_the_output_of_init_becomes_private(redirected):
 def test_a_group_keeps_its_access_and_other_output_its_mode(redirected):
     assert redirected("access show {file} --token", 0o640)[:2] == (0, 0o640)
     assert redirected("access add web --role reader --to {folder}")[:2] == (0, 0o644)
+    assert redirected("access renew web --to {folder}")[:2] == (0, 0o644)
+    assert redirected("init --root {folder} --dry-run")[1] == 0o644
+    assert redirected("up --no-web --base-port 1 --data-dir {folder}")[:2] == (2, 0o644)
+
+
+def test_an_output_that_is_no_file_keeps_its_mode(tmp_path):
+    """Others use it too, as with /dev/null."""
+    os.mkfifo(pipe := tmp_path / "pipe")
+    pipe.chmod(0o666)
+    with open(os.open(pipe, os.O_RDWR), "w") as file, redirect_stdout(file):
+        print_or_withhold("gaia_token", "see tokens.json")
+    assert pipe.stat().st_mode & 0o777 == 0o666
+
+
+def test_the_output_of_the_web_demo_becomes_private(redirected, monkeypatch):
+    """It has the links of the teachers and the operator."""
+    monkeypatch.setattr(demo_web, "write_export", Mock(side_effect=StartupError("no further")))
+    assert redirected("demo --web --cluster {peer.address}")[:2] == (1, 0o600)
+
+
+async def test_the_first_peer_says_which_of_its_files_are_secret(cluster, capsys):
+    data_dir, printed = cluster.peer("n1").data_dir, []
+    tell_others(SimpleNamespace(data_dir=data_dir))
+    await until(lambda: printed.append(capsys.readouterr().out) or "gaia-join" in printed[-1])
+    assert f"credentials are in {data_dir}/operator.json" in "".join(printed)
+    assert f"a copy of {data_dir}/tls is a peer and an operator" in "".join(printed)
 
 
 @pytest.fixture

@@ -7,6 +7,7 @@ import pytest
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.testing import Cluster
+from tests.client.recording_peer import RecordingPeer
 from tests.files.test_question_banks import bank
 from tests.files.test_question_sets import GIFT
 
@@ -92,6 +93,24 @@ def test_a_table_that_two_keys_fit_makes_no_set(tmp_path, capsys):
         said = " ".join(capsys.readouterr().err.split())
         assert "with --dry-run, and add --key from-1 or --key from-0" in said
     assert main([*command, "--dry-run"]) == 0
+
+
+@pytest.mark.parametrize(
+    ("rows", "refusal"),
+    [
+        ("Of Peru?,Lima\nOf Chile?,Santiago", "lacks the column question"),
+        ("question,A,B,C,right,xyz\nOf Peru?,Quito,Lima,La Paz,1,x", "which choices are right"),
+        ("question,A,B,C,right\nOf Peru?,Quito,Lima,La Paz,B", ""),
+        ("question,A,B,C,right\nOf Peru?,Quito,Lima,La Paz,Lima\nOf Cuba?,Lima,Rome,Bern,?", ""),
+    ],
+    ids=["no header", "two keys and another note", "one key", "no key"],
+)
+def test_a_table_makes_a_set_unless_a_guess_could_make_it_wrong(tmp_path, capsys, rows, refusal):
+    (tmp_path / "a.csv").write_text(rows)
+    with RecordingPeer() as peer:
+        code = main(["sets", "import", "5b", str(tmp_path / "a.csv"), "--cluster", peer.address])
+    assert (code, refusal in capsys.readouterr().err) == (bool(refusal), True)
+    assert ("PutSet" in [call.name for call in peer.calls]) == (not refusal)
 
 
 def test_questions_are_picked_from_a_bank(tmp_path, capsys):

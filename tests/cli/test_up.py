@@ -11,18 +11,23 @@ import re
 import signal
 import subprocess
 import sys
+import threading
+import time
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from functools import partial
 from pathlib import Path
+from unittest.mock import MagicMock
 
 import pytest
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.classroom.papers import TOPICS, write_papers
+from gaia_grpc.cli.main import main
 from gaia_grpc.cli.up import StopRequest
 from gaia_grpc.client import Client
 from gaia_grpc.client.process.signals import on_stop_signals
+from gaia_grpc.errors import UnavailableError
 from gaia_grpc.testing.process import PORT_RANGE
 from tests.support.forked_commands import gaia_program, start_python, start_usual_python
 from tests.support.patience import PATIENCE_S
@@ -179,6 +184,45 @@ def test_a_signal_between_any_two_lines_of_a_wait_is_not_lost():
         return was_sent
 
     assert len(list(itertools.takewhile(wait_with_a_signal_at, itertools.count()))) > 3
+
+
+def test_a_wait_lasts_until_the_stop_and_no_longer():
+    stopping, began_s = StopRequest(), time.monotonic()
+    threading.Timer(0.02, stopping.set).start()
+    assert stopping.wait(PATIENCE_S)
+    assert stopping.wait(PATIENCE_S)
+    assert time.monotonic() - began_s < PATIENCE_S
+
+
+@pytest.fixture
+def parts(monkeypatch):
+    """Stands in for the processes of `gaia up`. No peer runs, so it ends once it is ready."""
+    parts = MagicMock()
+    parts.cluster.configure_mock(addresses=[], majority=1, metrics_port=0, authority=None)
+    monkeypatch.setattr("gaia_grpc.cli.local_cluster.plan_cluster", lambda *_, **__: parts.cluster)
+    monkeypatch.setattr("gaia_grpc.cli.local_web.LocalPages", lambda *_: parts.pages)
+    monkeypatch.setattr("gaia_grpc.cli.workers.local.LocalGrader", lambda *_: parts.grader)
+    monkeypatch.setattr("gaia_grpc.cli.up.WATCH_INTERVAL_S", 0)
+    return parts
+
+
+def test_a_stop_during_the_start_ends_everything_and_starts_no_more(parts, tmp_path, capsys):
+    parts.cluster.wait_ready.return_value = ""
+    assert main(["up", "--data-dir", str(tmp_path)]) == 0
+    printed = capsys.readouterr().out
+    assert (READY in printed, "stopping ..." in printed) == (False, True)
+    parts.grader.start.assert_not_called()
+    stopped = [name for name, *_ in parts.mock_calls if name.endswith(".stop")]
+    assert stopped == ["grader.stop", "pages.stop", "cluster.stop"]
+
+
+def test_it_warns_if_students_cannot_join(parts, tmp_path, monkeypatch, capsys):
+    async def refuse(*_):
+        raise UnavailableError("no leader")
+
+    monkeypatch.setattr("gaia_grpc.cli.local_room._update", refuse)
+    main(["up", "--data-dir", str(tmp_path)])
+    assert re.search(f"students can't join yet.*{READY}", capsys.readouterr().out, re.S)
 
 
 @pytest.mark.e2e
