@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import itertools
 import time
+import weakref
 from collections import Counter
 from contextlib import asynccontextmanager
 from functools import partial
@@ -16,7 +17,9 @@ import pytest
 from gaia_grpc.common.rate import Rate
 from gaia_grpc.services.port import accepting
 from gaia_grpc.services.port.arrivals import Arrivals
+from tests.support.freezing import freeze, leaving_no_garbage
 from tests.support.patience import PATIENCE_S
+from tests.support.served_peer import eventually
 from tests.support.skips import needs_tested_grpcio
 
 pytestmark = needs_tested_grpcio
@@ -31,8 +34,12 @@ def new_server(interceptor=Passing, own_lanes=()):
     return accepting.create_server(interceptor(), [], Arrivals(float), own_lanes)
 
 
+def sources_of(server):
+    return server._server._sources.values()
+
+
 def requests_of(server):
-    return [request for each in server._server._sources.values() for request in each.requests]
+    return [request for each in sources_of(server) for request in each.requests]
 
 
 @asynccontextmanager
@@ -127,6 +134,115 @@ async def test_a_flood_is_cancelled_once_it_was_told_and_others_still_get_a_stat
         async with grpc.aio.insecure_channel(server.address, own) as other:
             assert await refusals(other.unary_unary("/S/M"), 3) == {"RESOURCE_EXHAUSTED": 3}
         assert server._server.intake.refused == 203
+        assert len(requests_of(server)) == accepting.MAX_CALLS_AHEAD
+
+
+@pytest.fixture
+def holding(monkeypatch):
+    """Keeps each call in the returned list, until the test refuses it."""
+    calls = []
+    monkeypatch.setattr(Arrivals, "admits", lambda *_: False)
+    monkeypatch.setattr(Arrivals, "hold", lambda _, method, call: calls.append(call))
+    return calls
+
+
+async def test_an_expired_call_uses_up_no_status(holding, monkeypatch):
+    take = Mock(return_value=True)
+    monkeypatch.setattr(accepting._Statuses, "take", take)
+    async with serve() as (_, call):
+        sent = call(b"x", timeout=PATIENCE_S)
+        await eventually(lambda: holding)
+        monkeypatch.setattr(accepting._HeldCall, "time_remaining", lambda _: 0)
+        holding.pop().end_with(grpc.StatusCode.RESOURCE_EXHAUSTED, "busy", ())
+        assert (await sent.code(), take.called) == (grpc.StatusCode.CANCELLED, False)
+
+
+async def test_a_refused_call_is_freed(holding):
+    async with serve() as (server, call), leaving_no_garbage():
+        sent = call(b"x", timeout=PATIENCE_S)
+        await eventually(lambda: holding)
+        holding.pop().end_with(grpc.StatusCode.RESOURCE_EXHAUSTED, "busy", ())
+        freeze()
+        [refusal] = [weakref.ref(at) for each in sources_of(server) for at in each.refusals]
+        assert await sent.code() is grpc.StatusCode.RESOURCE_EXHAUSTED
+        await eventually(lambda: refusal() is None or refusal().done())
+        await asyncio.sleep(0)
+        assert refusal() is None
+
+
+class Core:
+    """A twin of grpcio's server, whose calls come when the test says so."""
+
+    def __init__(self):
+        self.waiting, self.has_stopped = [], False
+
+    async def _request_call(self):
+        if self.has_stopped:
+            raise EOFError
+        self.waiting.append(future := asyncio.get_running_loop().create_future())
+        return await future
+
+    def _make_request_call_future(self, method):
+        return asyncio.ensure_future(Core._request_call(self))
+
+    async def shutdown(self, grace):
+        self.has_stopped = True
+
+    async def arrive(self):
+        """Returns a weak reference to the call."""
+        await eventually(lambda: self.waiting)
+        self.waiting.pop(0).set_result(call := Call())
+        return weakref.ref(call)
+
+    async def fail_requests(self):
+        requests = list(self._sources[None].requests)
+        while self.waiting:
+            self.waiting.pop().set_exception(EOFError())
+        await asyncio.gather(*requests)
+
+
+class Call:
+    pass
+
+
+@pytest.fixture(params=["newer grpcio", "older grpcio"])
+def core(request):
+    core = type("Server", (accepting._AcceptingAhead, Core), {})()
+    core.intake = Mock(wraps=Arrivals(float))
+    if request.param == "newer grpcio":
+        core.next_call = partial(core._make_request_call_future, None)
+    else:
+        core.next_call = lambda: asyncio.ensure_future(core._request_call())
+    return core
+
+
+async def test_a_stop_drops_the_calls_that_grpcio_has_not_got(core):
+    """The core cancels a call only once nothing refers to it, and a stop waits for that."""
+    asked = core.next_call()
+    first, second = await core.arrive(), await core.arrive()
+    assert await asked is first()
+    assert await core.next_call() is second()
+    assert core.intake.begun.call_count == 1
+    unseen = await core.arrive()
+    await eventually(lambda: core.intake.admits.call_count == 3)
+    await core.shutdown(None)
+    late = await core.arrive()
+    await core.fail_requests()
+    assert (unseen(), late(), core.intake.admits.call_count) == (None, None, 3)
+
+
+@pytest.mark.parametrize("is_asking", [True, False])
+async def test_grpcio_learns_of_the_end_of_its_core_whenever_it_asks(core, is_asking):
+    asked = core.next_call()
+    await core.arrive()
+    await asked
+    if is_asking:
+        asked = core.next_call()
+        await asyncio.sleep(0)
+    core.has_stopped = True
+    await core.fail_requests()
+    done, _ = await asyncio.wait([asked if is_asking else core.next_call()], timeout=5)
+    assert [type(each.exception()) for each in done] == [EOFError]
 
 
 async def test_other_servers_of_the_process_stay_as_they_are(served):

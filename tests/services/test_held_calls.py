@@ -32,6 +32,7 @@ from tests.support.streamed_calls import (
     answers_of,
     enqueue,
     exchange,
+    merged_of,
     message_of,
     raw_stream,
     stream_of,
@@ -496,6 +497,38 @@ async def test_a_batch_whose_calls_are_all_late_has_a_refusal_for_each(peer, sta
     assert codes((await run_batch(peer, enqueue("a"), enqueue("b"))).results) == [REFUSED.name] * 2
 
 
+async def test_a_flood_of_tasks_delays_no_metrics_of_a_stream_and_refuses_no_wait(peer, state):
+    state.needed_s, peer.port.calls.arrivals._metrics.backlog = 2 * TIMEOUT_S, None
+    claim = task_pb2.ClaimTasksRequest(session_id=(await peer.register()).session_id, wait={})
+    results = await exchange(await raw_stream(peer), enqueue("a"), metrics_of("b"), claim)
+    assert codes(results) == [REFUSED.name, "OK", "OK"]
+
+
+async def test_new_tasks_of_a_stream_pass_its_slow_other_calls(peer, disk, monkeypatch):
+    monkeypatch.setattr(backlog, "MIN_ITEMS", 1)
+    stream, streamed = await raw_stream(peer), peer.port.calls.arrivals.streamed_backlog
+    await stream.write(message_of(task_pb2.CancelTaskRequest(task_id="t-1")))
+    await eventually(lambda: peer.port.calls.running)
+    assert streamed.is_full
+    await stream.write(message_of(tasks(1), call_ids=[1]))
+    await eventually(lambda: peer.port.calls.running == 2 or waiting(peer))
+    assert not waiting(peer)
+    disk.set()
+    assert codes(await answers_of(stream, 2)) == ["NOT_FOUND", "OK"]
+    assert not streamed.is_full
+
+
+async def test_a_receipt_enters_the_log_once_for_all_calls_that_have_waited(peer, state):
+    stream, receipt = await raw_stream(peer), {"series": "s", "below": 5, "kept": [1, 2]}
+    fields = {"timeouts_ms": [50_000, 0], "numbers": [5, 6], "receipt": receipt}
+    await stream.write(message_of(enqueue("s.5"), enqueue("s.6"), **fields))
+    await eventually(lambda: waiting(peer))
+    state.is_full = False
+    assert codes(await answers_of(stream, 2)) == ["OK", "OK"]
+    sent = [(each.receipt.series, each.receipt.kept) for each in merged_of(peer)]
+    assert sent == [("s", [1, 2]), ("s", [])]
+
+
 async def test_a_flood_of_tasks_refuses_no_metrics_of_a_batch_and_hides_no_wrong_call(peer, state):
     state.needed_s, peer.port.calls.arrivals._metrics.backlog = 2 * TIMEOUT_S, None
     batch = await run_batch(peer, enqueue("a"), metrics_of("b"), tasks(1))
@@ -551,3 +584,13 @@ async def test_calls_for_which_an_entry_had_no_room_stay_in_the_backlog(peer, di
     assert peer.port.calls.arrivals.backlog.is_full
     disk.set()
     assert codes(await answers_of(stream, 1)) == ["OK"]
+
+
+async def test_a_stop_stores_the_metrics_whose_command_is_under_way(peer, disk):
+    call = peer.metrics.PublishMetrics(metrics_of("a"), **TIMED)
+    await eventually(lambda: peer.node.commands)
+    call.cancel()
+    before = peer.node.machine.applied_index
+    asyncio.get_running_loop().call_later(0.02, disk.set)
+    await peer.port.services.close(TIMEOUT_S)
+    assert peer.node.machine.applied_index == before + 1

@@ -67,21 +67,21 @@ class Peer:
             await self.call("SubmitAnswer", **key, question_id="q", text="Because.")
             return key
         if method in ("Ask", "GetFlowState"):
-            return await self._waiting_for_flow(method)
+            return await self.waiting_for_flow(method)
         fields = ANA if method == "GetWork" else ROOM
         return {**fields, "known_version": (await self.call(method, **fields)).version}
 
-    async def _waiting_for_flow(self, method):
+    async def waiting_for_flow(self, method, text="1"):
         key = {"task_type": "chat", "idempotency_key": "ana"}
         flow_id = (await self.call("EnqueueTask", **key, ensure=True)).task.task_id
-        question = {"task_id": flow_id, "mailbox": "tutor", "message_id": "1", "value": b"1"}
+        question = {"task_id": flow_id, "mailbox": "tutor", "message_id": text, "value": b"1"}
         if method == "Ask":
             return question
         await self.call("Ask", **question)
         [message] = (await self.call("ListTasks", parent_task_id=flow_id)).tasks
 
         async def claim(name):
-            registered = await self.call("RegisterSession", name=name)
+            registered = await self.call("RegisterSession", name=name + text)
             session = {"session_id": registered.session.session_id}
             [task] = (await self.call("ClaimTasks", **session)).tasks
             return {"task_id": task.task_id, "claim_token": task.claim_token, **session}

@@ -17,6 +17,7 @@ from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services import waits
 from gaia_grpc.services.port.deadlines import milliseconds
 from gaia_grpc.services.task_specs import content_digest, task_spec
+from gaia_grpc.state.base.commands import STUDENT_TASKS_LEVEL
 from tests.support.served_peer import TIMEOUT_S, Serve, ServedPeer, eventually, failure_of
 
 WAIT = Duration(seconds=60)
@@ -462,3 +463,13 @@ async def test_a_renewal_without_a_checkpoint_keeps_nothing(peer: ServedPeer) ->
     )
     await peer.tasks.ExtendClaim(request, timeout=TIMEOUT_S)
     assert peer.node.commands[-1].request_id == ""
+
+
+@pytest.mark.twin_only
+async def test_a_field_that_an_older_peer_would_drop_is_refused_until_the_upgrade_ends(peer):
+    request = task_pb2.EnqueueTaskRequest(task_type="essay", student_id="ana")
+    peer.node.set_status(feature_level=STUDENT_TASKS_LEVEL - 1)
+    failure = await failure_of(peer.tasks.EnqueueTask(request, timeout=TIMEOUT_S))
+    assert (failure.reason, peer.node.commands) == ("FEATURE_LEVEL", [])
+    peer.node.set_status(feature_level=STUDENT_TASKS_LEVEL)
+    assert (await peer.tasks.EnqueueTask(request, timeout=TIMEOUT_S)).task.student_id == "ana"

@@ -128,6 +128,13 @@ async def test_a_retry_can_fetch_a_grant_with_a_request_id(peer):
     assert (await acquire(peer, request_id="b")).acquired
 
 
+async def test_a_cancelled_call_that_grants_nothing_is_not_repeated(peer):
+    before = len(peer.node.commands)
+    await leave(peer, [peer.tasks.CancelTask(task_pb2.CancelTaskRequest(task_id="t-000000000001"))])
+    await until_held(peer, 1)
+    assert len(peer.node.commands) == before + 1
+
+
 async def test_a_cancelled_call_does_not_take_the_name_from_the_next_one(peer):
     peer.node.answers.clear()
     first = asyncio.create_task(peer.client.sessions.register("second"))
