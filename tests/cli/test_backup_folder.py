@@ -22,6 +22,7 @@ from gaia_grpc.cli.upkeep.rotation import Keep, choose_old
 from gaia_grpc.cli.upkeep.setup_copy import (
     NotCopiedError,
     PassphraseNeededError,
+    delete_setup,
     find_setup,
     save_setup,
     unpack_setup,
@@ -280,6 +281,7 @@ def test_backups_from_before_a_restore_go_once_the_new_cluster_has_enough(
         put(tmp_path / "mine.backup", "running", 1, 1),
         tmp_path / "setup-running",
     ]
+    assert gaia("backup", str(tmp_path / "named.backup"))[0] == 0
     assert back_up(10) == back_up(11) == [True] * 7
     assert back_up(13) == back_up(14) == [False] * 2 + [True] * 5
     # A file that somebody has named stays, and so do the copies that its restore needs.
@@ -296,6 +298,32 @@ def test_backups_from_before_a_restore_stay_while_a_skip_is_on_probation(
         backup, "download_backup", lambda *words: replace(download(*words), held_indexes=(1,))
     )
     assert (gaia("backup", str(tmp_path), "--keep", "1")[0], lost.exists()) == (0, True)
+
+
+@pytest.mark.parametrize("key", [b"", b"key"])
+def test_the_copies_from_before_a_restore_go_only_once_there_are_new_ones(
+    tmp_path, setup, quick_keys, key
+):
+    [*save_setup(tmp_path, "lost", [setup[0] / "tls"], key)]
+    old = [*tmp_path.iterdir()]
+    [*save_setup(tmp_path, "new", [setup[0] / "var/lib/gaia-web"], key)]  # this machine has none
+    assert (delete_setup(tmp_path, "lost", replaced_by="new"), [*tmp_path.iterdir()]) == ([], old)
+    [*save_setup(tmp_path, "new", [setup[0] / "tls"], key)]
+    assert delete_setup(tmp_path, "lost", replaced_by="new") == old
+    assert [path.stem for path in tmp_path.iterdir()] == ["setup-new"]
+
+
+def test_copies_that_were_moved_elsewhere_and_linked_stay(tmp_path, setup):
+    (tmp_path / "setup-new").mkdir()
+    (tmp_path / "setup-lost").symlink_to(setup[0])
+    assert delete_setup(tmp_path, "lost", replaced_by="new") == []
+    assert (tmp_path / "setup-lost/tls/ca.pem").exists()
+
+
+def test_an_optional_folder_may_be_missing_but_not_unreadable(tmp_path):
+    (tmp_path / "var").touch()
+    with pytest.raises(NotCopiedError, match="tls is not copied: Not a directory"):
+        [*save_setup(tmp_path, "north", [tmp_path / "var/lib/gaia/tls"])]
 
 
 def test_an_unreadable_file_does_not_hide_a_later_backup_with_a_date_in_the_future(tmp_path):
@@ -342,6 +370,7 @@ def test_the_copies_can_be_read_back_by_hand(gaia, tmp_path, setup, quick_keys):
 
 def test_what_root_adds_belongs_to_the_owner_of_the_folder(gaia, tmp_path, setup):
     (tmp_path / "other.txt").touch()
+    put(tmp_path / name(1), "other", 1, 1)  # so that a file must name the last cluster
     if os.geteuid() == 0:
         os.chown(tmp_path, 4321, 4321)
     assert gaia("backup", str(tmp_path), "--keep", "1", *setup[1])[0] == 0

@@ -94,6 +94,16 @@ def test_the_output_of_the_web_demo_becomes_private(redirected, monkeypatch):
     assert redirected("demo --web --cluster {peer.address}")[:2] == (1, 0o600)
 
 
+def test_the_links_to_the_pages_of_a_secure_cluster_are_no_secret(redirected, monkeypatch):
+    async def serve(config, tokens, announce):
+        announce("127.0.0.1:1")
+
+    monkeypatch.setattr("gaia_grpc.web.server.serve", serve)
+    monkeypatch.setattr("gaia_grpc.cli.web.configure_logs", lambda *_: None)
+    code, mode, text = redirected("web --secret-file {folder}/web.secret")
+    assert (code, mode, "/cluster#TOKEN" in text) == (0, 0o644, True)
+
+
 async def test_the_first_peer_says_which_of_its_files_are_secret(cluster, capsys):
     data_dir, printed = cluster.peer("n1").data_dir, []
     tell_others(SimpleNamespace(data_dir=data_dir))
