@@ -91,8 +91,9 @@ async def test_a_refusal_names_the_place_of_a_question_but_not_the_id_of_a_missi
         for each in ("7", "few")
     ]
     assert (await pages.act("put_set", **own, title="Ice", questions=questions))["question"] == 2
-    refusal = await pages.act("delete_question", **own, question_id="float")
-    assert (refusal["code"], "question" in refusal) == ("NOT_FOUND", False)
+    for missing in ("float", "3"):
+        refusal = await pages.act("delete_question", **own, question_id=missing)
+        assert (refusal["code"], "question" in refusal) == ("NOT_FOUND", False)
 
 
 async def test_only_a_new_name_must_differ_from_those_that_the_class_will_have(pages):
