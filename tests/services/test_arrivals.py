@@ -7,6 +7,8 @@ from collections import Counter
 from types import SimpleNamespace
 
 import pytest
+import structlog
+from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.services.port import arrivals, backlog
 from gaia_grpc.services.port.backlog import ENQUEUE_TASK, PUBLISH_METRICS
@@ -252,3 +254,138 @@ async def test_a_lone_read_is_not_refused_with_the_flood_behind_which_it_came(po
         port.now_s += 0.1
         assert lone in port.started
     assert port.refused
+
+
+async def wait_for(port, seconds, *calls):
+    """Lets the time pass before the peer looks at these calls. Returns those that it refuses."""
+    port.now_s += seconds
+    while await port.work(arrivals.MAX_STARTING):
+        pass
+    return [each for each in calls if each in port.refused]
+
+
+def held(port, connection="flood", timeout_s=None, method=ENQUEUE_TASK):
+    call = Call(port, connection, None if timeout_s is None else port.now_s + timeout_s)
+    port.arrivals.hold(method, call)
+    return call
+
+
+async def test_a_call_begins_at_once_unless_an_earlier_one_waits(port):
+    first = port.call()
+    assert (port.started, port.arrivals.holds(ENQUEUE_TASK)) == ([first], False)
+    second, third = held(port), port.call()
+    assert port.arrivals.holds(ENQUEUE_TASK)
+    await port.work(3)
+    assert port.started == [first, second, third]
+
+
+async def test_connections_take_turns_of_four_calls(port):
+    for connection in "a" * 9 + "b" * 9:
+        held(port, connection)
+    assert "".join(each.connection for each in await port.work(18)) == "aaaabbbbaaaabbbbab"
+
+
+@pytest.mark.parametrize("method", [ENQUEUE_TASK, PUBLISH_METRICS, READ])
+async def test_a_lane_is_behind_for_5_s_after_a_call_has_expired(port, method):
+    await stall(port, 1, method)
+    assert port.arrivals.refuses_new_work == (method != READ)
+    expired = port.call(method, timeout_s=0)
+    assert await wait_for(port, 0, expired) == [expired]
+    for _ in range(51):
+        calls = [port.call(method, timeout_s=0.9) for _ in range(3)]
+        assert not await wait_for(port, 0.1, *calls)
+    assert not port.arrivals.refuses_new_work
+
+
+@pytest.mark.parametrize("left_s", [0, 0.02])
+async def test_after_a_close_call_those_with_a_similar_deadline_need_a_margin(port, left_s):
+    await wait_for(port, 1 - left_s, held(port, timeout_s=1))
+    late = [held(port, each, timeout_s=1) for each in "aab"]
+    assert await wait_for(port, 0.4, *late, held(port, timeout_s=3)) == late
+
+
+async def test_a_flood_that_is_nearly_served_spares_no_late_call_of_another_connection(port):
+    await stall(port, 1)
+    for _ in range(arrivals.MAX_STARTING + 1):
+        held(port)
+    await port.work(0, 2 * arrivals.CROWDED_S)
+    held(port)
+    late = held(port, "other", timeout_s=1)
+    assert await wait_for(port, 0.4, late) == [late]
+
+
+async def test_the_long_deadlines_of_an_old_stall_do_not_hide_the_next(port):
+    await stall(port, 5)
+    port.now_s += 2 * arrivals.BEHIND_S
+    await stall(port, 1)
+    assert port.arrivals.refuses_new_work
+
+
+@pytest.mark.parametrize("is_full", [False, True])
+async def test_a_cancelled_call_neither_begins_nor_counts_nor_hides_late_ones(port, is_full):
+    port.backlog.add("command", backlog.MIN_ITEMS * is_full)
+    cancelled, *late = held(port), *(held(port, each, 1) for each in ("flood", "flood", "other"))
+    cancelled.has_ended = True
+    port.now_s += 1
+    await asyncio.sleep(0)
+    assert (port.started, port.refused, port.arrivals.refused) == ([], late, 3)
+
+
+async def test_the_refusals_of_a_stopped_lane_leave_time_for_other_work(port):
+    port.backlog.add("command", backlog.MIN_ITEMS)
+    for _ in range(2 * arrivals.MAX_REFUSALS):
+        held(port, timeout_s=1)
+    port.now_s += 1
+    await asyncio.sleep(0)
+    assert len(port.refused) == arrivals.MAX_REFUSALS
+
+
+async def test_a_read_needs_less_time_than_the_slow_writes_that_it_waits_for(port):
+    port.arrivals.write_backlog.add("command", backlog.MIN_ITEMS)
+    port.now_s += 2.5
+    assert not await wait_for(port, 0, port.call(READ, timeout_s=1))
+
+
+@pytest.mark.parametrize("first", ["awaited", "expired", "cancelled"])
+async def test_the_limit_costs_the_newest_calls_unless_the_oldest_is_of_no_use(
+    port, monkeypatch, first
+):
+    monkeypatch.setattr(arrivals, "MAX_WAITING", 200)
+    calls = [held(port, timeout_s=0 if first == "expired" else None)]
+    calls[0].has_ended = first == "cancelled"
+    calls += [held(port) for _ in range(199)]
+    assert not port.refused
+    calls.append(held(port))
+    places = {"awaited": [200, 199, 198], "expired": [0, 200, 199], "cancelled": [200, 199]}
+    assert list(map(calls.index, port.refused)) == places[first]
+
+
+async def test_connections_with_one_call_each_keep_it_beside_a_longer_queue(port, monkeypatch):
+    monkeypatch.setattr(arrivals, "MAX_WAITING", 400)
+    for number in range(399):
+        held(port, f"c{number}")
+    longer = [held(port), held(port)]
+    assert port.refused == longer[::-1]
+
+
+async def test_the_log_has_a_line_about_refusals_every_10_s(port):
+    with structlog.testing.capture_logs() as logs:
+        for port.now_s in (0, 9, 10, 19):
+            port.arrivals.count_refusals(2)
+    found = [(each["event"], each["refused_total"]) for each in logs]
+    assert found == [("overloaded", 2), ("overloaded", 6)]
+
+
+async def test_only_slow_commands_fill_a_backlog_and_not_metrics_that_may_wait(port):
+    async def later(*_):
+        port.now_s += 2.5
+        port.backlog.add("command", backlog.MIN_ITEMS)
+        return port.backlog.is_full
+
+    patient = metrics_pb2.PublishMetricsRequest(batches=[{}], may_wait=True)
+    assert not await port.backlog.run(PUBLISH_METRICS, later, patient, None)
+    port.now_s += 2
+    assert (port.backlog.is_full, port.backlog.needed_s) == (True, 2)
+    port.backlog.remove("command")
+    port.now_s += 2
+    assert port.backlog.needed_s == 0

@@ -5,6 +5,8 @@ Only the decision: no test opens a socket there.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 import structlog
 
@@ -47,6 +49,7 @@ async def test_an_open_peer_beyond_loopback_starts_only_if_told_so(where: str, h
 async def test_loopback_needs_nothing() -> None:
     with structlog.testing.capture_logs() as logs:
         await check_exposure(configure())
+        await check_exposure(replace(configure(), peer_listen=""))  # as with --engine
     assert not logs
 
 

@@ -34,6 +34,7 @@ from tests.support.streamed_calls import (
     exchange,
     merged_of,
     message_of,
+    names_in,
     raw_stream,
     stream_of,
     streaming,
@@ -594,3 +595,19 @@ async def test_a_stop_stores_the_metrics_whose_command_is_under_way(peer, disk):
     asyncio.get_running_loop().call_later(0.02, disk.set)
     await peer.port.services.close(TIMEOUT_S)
     assert peer.node.machine.applied_index == before + 1
+
+
+async def test_a_flood_of_metrics_does_not_reorder_the_calls_about_tasks(peer, state):
+    peer.port.calls.arrivals._tasks.backlog = None
+    own = {"session_id": (await peer.register()).session_id}
+    stream, claim = await raw_stream(peer), task_pb2.ClaimTasksRequest(request_id="c", **own)
+    done = task_pb2.CompleteTaskRequest(task_id="t-000000000001", claim_token=1, **own)
+    await exchange(stream, enqueue("a"), claim, done)
+    assert list(map(names_in, merged_of(peer))) == [
+        ["enqueue_tasks", "claim_tasks", "complete_tasks"]
+    ]
+
+
+async def test_a_message_without_a_receipt_begins_no_series(peer):
+    await exchange(await raw_stream(peer), enqueue("a"))
+    assert [each.HasField("receipt") for each in merged_of(peer)] == [False]
