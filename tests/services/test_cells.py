@@ -160,6 +160,17 @@ async def test_a_school_may_leave_a_cell_that_is_lost(tmp_path: Path) -> None:
         assert await find(north, "b") == "north"
 
 
+async def test_each_cell_lists_the_schools_that_have_left_it(tmp_path: Path) -> None:
+    async with platform(tmp_path) as (north, south):
+        for peer, school_id in ((north, "a"), (north, "closed"), (south, "moved"), (south, "b")):
+            await put(peer, school_id)
+        await close(north, "closed")
+        await found(north, "b", "south")
+        await south.port.stop()
+        await put(north, "moved")
+        assert [each.former_school_ids for each in await listed(north)] == [["closed"], ["moved"]]
+
+
 async def test_a_changed_file_counts_at_once_and_a_bad_one_does_not(tmp_path: Path) -> None:
     async with platform(tmp_path) as (north, south):
         file = tmp_path / "cells.toml"

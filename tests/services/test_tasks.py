@@ -392,6 +392,7 @@ def test_a_task_without_fields_gets_the_defaults() -> None:
         {"delay": Duration(seconds=1)},
         {"deadline": Duration(seconds=1)},
         {"depends_on": ["task-1"]},
+        {"student_id": "ana"},
     ],
 )
 def test_every_field_is_part_of_the_content(change: dict[str, Any]) -> None:
