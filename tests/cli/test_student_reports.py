@@ -69,13 +69,14 @@ def test_a_shared_id_is_named_unless_the_user_has_said_whom_it_means(run, option
     assert ("another school has a student ana" in notes) == ("--school" in option)
 
 
-def test_an_export_with_records_names_both_the_prefix_and_the_other_school(run):
+@pytest.mark.parametrize("records", [IN_5B, {}])
+def test_an_id_without_its_prefix_is_called_shared_only_if_it_has_records(run, records):
     notes = run(
         f"{EXPORT} --school oak",
         ListSchools={"schools": [OAK | {"prefixed_ids": True}]},
-        ExportStudentData=exported(id_is_shared=True, **IN_5B),
+        ExportStudentData=exported(id_is_shared=True, **records),
     )[2]
-    assert ("is oak:ana" in notes, "another school has a student ana" in notes) == (True, True)
+    assert ("is oak:ana" in notes, "a student ana" in notes) == (True, bool(records))
 
 
 @pytest.mark.parametrize(
