@@ -26,12 +26,13 @@ async def _check(cluster: str, student: str, file: Path | None) -> list[str]:
             return []
         school_id = SCHOOL.get()
         served = [school_id] if school_id else [
-            each.school_id async for each in client.schools.list() if each.open
+            each.school_id async for each in client.schools.list() if not each.moved_to_cell_id
         ]  # fmt: skip
+        own = (await client.cluster.status()).cell_id
         found = []
         for cell in cells if served else ():
             moved = {*served}.intersection(cell.former_school_ids)
-            if cell.cluster_id and not moved:
+            if cell.cell_id == own or (cell.cluster_id and not moved):
                 continue
             name = f"the cell {cell.cell_id}"
             try:
