@@ -10,8 +10,10 @@ from gaia_grpc.client import Client, Worker
 from gaia_grpc.errors import DrainingError
 from gaia_grpc.services import waits
 from tests.services.test_locks import WAIT, acquire, get, release, take
+from tests.services.test_lost_quorum import running_peer
 from tests.services.test_tasks import claim, enqueue
 from tests.support.served_peer import eventually, serve_peer
+from tests.support.virtual_time import in_virtual_time
 
 
 @pytest.fixture(params=["one peer", "two peers"])
@@ -133,3 +135,43 @@ async def test_a_wait_ends_however_soon_the_close_follows_the_stop(turns):
     await calls.close()
     with pytest.raises(DrainingError):
         await waiting
+
+
+@pytest.mark.parametrize(
+    ("request_id", "wait_s", "ends_s"), [("", 1, 2), ("r", 20, 16.95), ("r", 1, None)]
+)
+@in_virtual_time
+async def test_only_a_repeatable_claim_waits_until_a_slow_log_has_ended_its_wait(
+    monkeypatch, request_id, wait_s, ends_s
+):
+    """A wait that was cut short gives the log only half of the call's remaining 30 s."""
+    monkeypatch.setattr(waits, "wait_timeout_s", lambda *_: 2)
+    async with running_peer() as peer:
+        fields = await peer.waiting_request("ClaimTasks")
+        call = peer.call("ClaimTasks", **fields, request_id=request_id, wait={"seconds": wait_s})
+        await peer.stay(1, writable=True)
+        peer.node.answers.clear()
+        await peer.stay((ends_s or 20) - 1.1, writable=True)
+        assert not call.done()
+        if ends_s is None:
+            peer.node.answers.set()
+        await peer.stay(0.2 if ends_s else 2, writable=True)
+        assert not call.result().tasks
+
+
+@in_virtual_time
+async def test_a_stop_cancels_the_wait_of_a_caller_who_has_left_during_its_command():
+    async with running_peer() as peer:
+        fields, propose = await peer.waiting_request("ClaimTasks"), peer.node._propose
+
+        async def slowly(*arguments):
+            await peer.stay(1, writable=True)
+            return await propose(*arguments)
+
+        peer.node._propose, before = slowly, peer.node.machine.applied_index
+        call = peer.call("ClaimTasks", **fields, request_id="r", wait={"seconds": 20})
+        await peer.stay(0.5, writable=True)
+        call.cancel()
+        await peer.services.close(5)
+        assert peer.node.commands[-1].HasField("cancel_claim_wait")
+        assert peer.node.machine.applied_index == before + 2
