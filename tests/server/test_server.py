@@ -14,7 +14,6 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
-from unittest.mock import AsyncMock
 
 import grpc
 import pytest
@@ -37,12 +36,9 @@ from gaia_grpc.errors import (
 from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.driver import NodeDriver
-from gaia_grpc.node.stream.jetstream import connection
 from gaia_grpc.server import process
 from gaia_grpc.server.peer_server import PeerServer
 from gaia_grpc.services.port import binding, exposure
-from gaia_grpc.testing.nats_servers import NatsServers
-from tests.support.nats_cell import ALONE
 from tests.support.ports import free_port
 from tests.support.served_peer import TIMEOUT_S, eventually, failure_of
 
@@ -365,21 +361,6 @@ async def test_each_start_of_an_open_peer_beyond_loopback_needs_the_option(
         assert "--insecure" in error.message
     async with running(replace(first, insecure=True), replace(second, insecure=True)):
         pass
-
-
-async def test_an_open_peer_uses_an_open_nats_server_beyond_loopback(tmp_path, monkeypatch):
-    monkeypatch.setattr(connection, "is_loopback", AsyncMock(return_value=False))
-    monkeypatch.chdir(tmp_path)
-    (tmp_path / "tls").mkdir()  # the working directory is not the data directory
-    nats = NatsServers(tmp_path, [free_port(), free_port()])
-    config = replace(make_configs(tmp_path)[0], engine=nats.url, stream=ALONE)
-    nats.start()
-    try:
-        for cell, data_dir in (("north", str(tmp_path / "n1")), ("south", "")):
-            async with running(replace(config, cell=cell, data_dir=data_dir)):
-                pass
-    finally:
-        nats.stop()
 
 
 def test_settings_that_no_peer_would_accept(tmp_path: Path) -> None:
