@@ -119,6 +119,28 @@ async def test_a_stop_during_a_burst_leaves_no_call_waiting(served):
     assert not [task for task in asyncio.all_tasks() if "_request_" in repr(task.get_coro())]
 
 
+async def test_a_stop_ends_although_each_request_has_just_got_a_call(monkeypatch):
+    """Then no request is left that could fail, which is how grpcio learns of the stop."""
+    arrived, begin = asyncio.Event(), accepting._Source.__init__
+
+    def with_late_calls(source, method, request, intake):
+        async def late():
+            call = await request()
+            arrived.set()
+            await eventually(lambda: not source.is_open)
+            return call
+
+        begin(source, method, late, intake)
+
+    monkeypatch.setattr(accepting, "MAX_CALLS_AHEAD", 1)
+    monkeypatch.setattr(accepting._Source, "__init__", with_late_calls)
+    async with asyncio.timeout(PATIENCE_S), serve() as (server, call):
+        waiting = call(b"x")
+        await arrived.wait()
+        await server.stop(2 * PATIENCE_S)
+        assert await waiting.code() != grpc.StatusCode.OK
+
+
 async def test_a_flood_is_cancelled_once_it_was_told_and_others_still_get_a_status(monkeypatch):
     async def refusals(call, count):
         calls = [call(b"x", timeout=PATIENCE_S) for _ in range(count)]
