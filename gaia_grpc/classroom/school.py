@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+import secrets
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import AsyncExitStack
@@ -113,7 +114,7 @@ class School:
             error_gap_ms=round(ERROR_GAP_MS * pace),
         )
         self._begin_ms = time.time_ns() // 1_000_000
-        self.run_id = f"demo-{options.seed}-{self._begin_ms}"
+        self.run_id = f"demo-{options.seed}-{self._begin_ms}-{secrets.token_hex(2)}"
         self._timeline_id = "" if operator else self.run_id
         self.progress = Progress(self.plan.length_ms, len(self.plan.measurements), options.papers)
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import secrets
 import time
 from collections import Counter
 from collections.abc import Sequence
@@ -120,7 +121,7 @@ async def _replay(recording: Recording, cluster: str, speed: float, *, quiet: bo
             addresses = (await stack.enter_async_context(Cluster(3))).addresses
         client = await stack.enter_async_context(Client.connect(addresses, timeout=60.0))
         epoch = time.time_ns() // 1_000_000
-        run_id = f"replay-{epoch}"
+        run_id = f"replay-{epoch}-{secrets.token_hex(2)}"
         listener = await stack.enter_async_context(client.alerts.listen(timeline_id=run_id))
         replayer = Replayer(
             client,

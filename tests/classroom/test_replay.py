@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from pathlib import Path
 from typing import Any
 
@@ -81,6 +82,16 @@ async def test_the_speed_changes_no_alert(
     assert first == second
     assert len(first) == 2
     assert reports[0]["counts"]["calls"] < reports[1]["counts"]["calls"]
+
+
+def test_replays_that_start_in_one_millisecond_stay_apart(cluster3, capsys, log, monkeypatch):
+    now_ns = time.time_ns()
+    monkeypatch.setattr(time, "time_ns", lambda: now_ns)
+    first, second = (
+        replay(capsys, cluster3, str(log), "--format", "csv", "--speed", "0") for _ in range(2)
+    )
+    assert first["timelineId"] != second["timelineId"]
+    assert first["counts"]["accepted"] == second["counts"]["accepted"] == 24
 
 
 def test_the_summary_is_for_people_too(

@@ -36,6 +36,11 @@ def cluster(request):
     return request.getfixturevalue("cluster3" if os.environ.get("GAIA_LONG") else "cluster1")
 
 
+def test_classes_that_start_in_one_millisecond_have_different_ids(monkeypatch):
+    monkeypatch.setattr("time.time_ns", lambda: 10**18)
+    assert School([], SMALL).run_id != School([], SMALL).run_id
+
+
 async def test_a_class_of_many_minutes_is_audited_by_its_last_window(cluster: Cluster) -> None:
     options = ClassOptions(students=3, minutes=7, speed=300.0, papers=6, bursts=1, seed=2)
     report = await School(cluster.addresses, options).run(cluster.aio.heal)
