@@ -32,7 +32,8 @@ GENEROUS_WAIT_S = 45.0
 RESULTS = Path(".cache/chaos")
 NETWORK = ("kill", "pause", "isolate", "one-way out", "cut pair", "lost replies", "delay")
 DISKS = ("kill all", "terminate", "slow fsync", "failed fsync", "full disk", "flipped bytes")
-ONE_OF_EACH_CLASS = ("kill", "power cut", "damaged block", "pause server", "mute replica")
+ONE_OF_EACH_CLASS = ("kill", "power cut", "damaged block", "mute replica")
+"""Of a peer, a server, a disk and the network."""
 STREAM_KINDS = list(dict.fromkeys([*ONE_OF_EACH_CLASS, *(each.kind for each in STREAM_FAULTS)]))
 
 

@@ -248,9 +248,13 @@ def test_prometheus_accepts_the_configuration(name, tmp_path):
     promtool("check", "config", tmp_path / name)
 
 
-def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path):
+@pytest.mark.parametrize(("takes_hours", "interval"), [(False, "1m"), (True, "10m")])
+def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path, takes_hours, interval):
+    """Evaluating all rules in each minute of a whole day would be most of the time."""
     tests = []
     for title, (series, minute, alerts) in CASES.items():
+        if (minute > 180) != takes_hours:
+            continue
         firing = [
             {"labels": f'{{alertname="{name}",job="{job}"}}'.replace(',job=""', ""), "value": 1}
             for name, job in (each.split(" ") for each in alerts)
@@ -261,8 +265,11 @@ def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path):
         tests.append(
             {"name": title, "interval": "1m", "input_series": inputs, "promql_expr_test": [check]}
         )
+    assert tests
     file = tmp_path / "tests.yml"
-    file.write_text(json.dumps({"rule_files": [str(RULES)], "tests": tests}))
+    file.write_text(
+        json.dumps({"rule_files": [str(RULES)], "evaluation_interval": interval, "tests": tests})
+    )
     promtool("test", "rules", file)
 
 

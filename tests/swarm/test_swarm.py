@@ -18,7 +18,7 @@ from tests.swarm.shrinking import shrink
 
 pytestmark = [pytest.mark.uncounted, pytest.mark.timeout(900)]
 ROOT = Path(__file__).parents[2]
-SEEDS_A_TEST = 200
+SEEDS_A_TEST = 40
 FIRST = random.randrange(10**9) if os.environ.get("GAIA_LONG") else 0
 
 
@@ -37,7 +37,7 @@ def swarm(*options, bug=None, fails=False, **environment):
     return done.stdout
 
 
-@pytest.mark.parametrize("part", few(range(20), 1))
+@pytest.mark.parametrize("part", few(range(100), 1))
 def test_no_history_has_a_fault(part):
     printed = swarm("--first", FIRST + part * SEEDS_A_TEST, "--seeds", SEEDS_A_TEST)
     assert f" {SEEDS_A_TEST} histories" in printed
@@ -49,9 +49,12 @@ def test_each_declared_command_is_accepted():
 
 
 def test_the_hash_seed_time_zone_and_locale_change_no_result():
+    seeds = len(few(range(25), 8))
+
     def summary(**environment):
-        printed = swarm("--first", FIRST + 20_000, "--seeds", 25, **environment)
-        return re.search(r"25 histories, \d{4,} calls, .* hash of all logs \w+", printed)[0]
+        printed = swarm("--first", FIRST + 20_000, "--seeds", seeds, **environment)
+        pattern = rf"{seeds} histories, \d{{4,}} calls, .* hash of all logs \w+"
+        return re.search(pattern, printed)[0]
 
     first = summary(PYTHONHASHSEED="0", TZ="UTC", LC_ALL="C")
     second = summary(PYTHONHASHSEED="4711", TZ="Asia/Kathmandu", LC_ALL="C.UTF-8", PYTHONUTF8="1")

@@ -213,7 +213,13 @@ def test_a_school_from_empty_machines_through_its_disasters(school):
     wait_for_backup_after(first, older)
     school.assert_works()
     assert "50051,50151" in first.run("cat /proc/sys/net/ipv4/ip_local_reserved_ports")
+    # In CI, cli/init/test_production.py types the same commands, with a fake `systemctl`.
+    if os.environ.get("GAIA_LONG"):
+        lose_one_machine_and_then_all(school)
 
+
+def lose_one_machine_and_then_all(school):
+    first = school.first
     lost = [
         first.run(f"cat {each}")
         for each in ("/var/lib/gaia/operator.json", "/etc/gaia/backup.json")
