@@ -22,6 +22,6 @@ def checksums(entries):
 
 
 if __name__ == "__main__":
-    print(json.dumps(__version__))
+    print(json.dumps(__version__), flush=True)
     for line in sys.stdin:
-        print(json.dumps(checksums(json.loads(line))))
+        print(json.dumps(checksums(json.loads(line))), flush=True)

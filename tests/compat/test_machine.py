@@ -21,6 +21,7 @@ from tests.compat.interface import unpack
 from tests.compat.machine import BACKUPS, PORT, RECOVERY_KEY, SERVICES, status_of, unpack_machine
 from tests.compat.releases import HERE, WITH_SETS, oldest_and_newest_in_ci, read_json, releases_with
 from tests.support.doors import PUBLISH, batch
+from tests.support.forked_commands import server_address
 from tests.support.patience import PATIENCE_S
 
 pytestmark = [
@@ -43,7 +44,7 @@ OWN = (
 def machine(tmp_path, monkeypatch):
     monkeypatch.delenv("GAIA_CREDENTIALS", raising=False)
     monkeypatch.delenv("GAIA_CLUSTER", raising=False)
-    [made] = make_machines(tmp_path, 1)
+    [made] = make_machines(tmp_path, 1, server_address())
     yield made
     made.power_off()
 

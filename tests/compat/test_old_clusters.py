@@ -15,11 +15,11 @@ import pytest
 
 from gaia_grpc.common.levels import SERVED_LEVEL
 from gaia_grpc.testing import Cluster, peer_environment
+from gaia_grpc.testing.process import PROGRAM
 from tests.compat.calls import Peer
 from tests.compat.releases import (
     ORACLE,
     PEERS,
-    PROGRAM,
     SUPPORTED,
     Stored,
     UpgradedCluster,
@@ -89,9 +89,9 @@ def uneven(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("uneven")
     stored = Stored.unpack(request.param, "stored.tar.xz", folder)
     old = stored.held | {PIN: str(level_of(stored.answers))}
-    code = released_program(ORACLE, folder)
+    code = released_program(ORACLE)
     old |= code | {"PYTHONPATH": f"{code['PYTHONPATH']}{os.pathsep}{old['PYTHONPATH']}"}
-    with UpgradedCluster(stored, program=PROGRAM, environment=old | LONG_TERMS) as cluster:
+    with UpgradedCluster(stored, environment=old | LONG_TERMS) as cluster:
         longest = cluster.leader(PATIENCE_S)
         shortest, middle = (each for each in PEERS if each != longest)
         backed_up = list_tasks(cluster, longest) | enqueue(cluster, longest, "first")
@@ -111,6 +111,7 @@ def uneven(request, tmp_path_factory):
                 PATIENCE_S,
             )
             unconfirmed.cancel()
+        assert cluster.status(longest).software_version == ORACLE
         assert cluster.status(longest).feature_level == level_of(stored.answers) < SERVED_LEVEL
         cluster.kill(longest)
         shutil.rmtree(folder / "peers")
@@ -141,7 +142,7 @@ class StoppedCluster(UpgradedCluster):
     """The test starts each peer, with the code of the release or of today."""
 
     def __init__(self, uneven):
-        super().__init__(uneven.stored, program=PROGRAM)
+        super().__init__(uneven.stored)
         self._old = uneven.old
 
     def start(self, timeout=PATIENCE_S):

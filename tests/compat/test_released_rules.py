@@ -8,10 +8,12 @@ import os
 import random
 import subprocess
 import sys
+from contextlib import ExitStack
 
 import pytest
 from gaia.command.v1.command_pb2 import Command
 
+from gaia_grpc.common.levels import SERVED_LEVEL
 from gaia_grpc.testing import peer_environment
 from tests.compat import released_machine
 from tests.compat.releases import HERE, NEWEST, ORACLE, level_of, read_json, released_program
@@ -28,9 +30,17 @@ FIRST_SEED = random.randrange(10**9) if os.environ.get("GAIA_LONG") else 0
 
 
 @pytest.fixture(scope="module")
-def programs(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("programs")
-    return {release: released_program(release, folder) for release in (ORACLE, NEWEST)}
+def programs():
+    """The running `released_machine.py` of each judge. It has a new state machine for each log."""
+    command, running = [sys.executable, "-P", released_machine.__file__], {}
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
+    with ExitStack() as stack:
+        for release in {ORACLE, NEWEST}:
+            variables = peer_environment(released_program(release))
+            process = stack.enter_context(subprocess.Popen(command, env=variables, **pipes))
+            assert json.loads(process.stdout.readline()) == release
+            running[release] = process
+        yield running
 
 
 def highest_level_of(release):
@@ -42,24 +52,16 @@ def judge_of(level):
     return ORACLE if level <= highest_level_of(ORACLE) else NEWEST
 
 
-def checksums(logs, variables):
-    """Returns the version of the program, and the checksums of each log."""
-    printed = subprocess.check_output(
-        [sys.executable, "-P", released_machine.__file__],
-        input="\n".join(map(json.dumps, logs)),
-        env=peer_environment(variables),
-        text=True,
-    )
-    version, *found = map(json.loads, printed.splitlines())
-    return version, found
+def checksums(entries, program):
+    print(json.dumps(entries), file=program.stdin, flush=True)
+    return json.loads(program.stdout.readline())
 
 
 def differences(logs, release, programs):
     """Returns the first entry of each log whose result differs, by the seed."""
-    version, then = checksums(logs.values(), programs[release])
-    assert version == release
     found = {}
-    for (seed, entries), expected in zip(logs.items(), then, strict=True):
+    for seed, entries in logs.items():
+        expected = checksums(entries, programs[release])
         pairs = zip(released_machine.checksums(entries), expected, strict=True)
         at = next((at for at, (ours, theirs) in enumerate(pairs) if ours != theirs), None)
         if at == len(entries):
@@ -73,7 +75,9 @@ def differences(logs, release, programs):
 @pytest.mark.parametrize("level", LEVELS)
 def test_histories_of_the_swarm_give_the_results_of_the_release(level, programs):
     release, root = judge_of(level), HERE.parents[1]
-    first, count = FIRST_SEED + level * 1_000, len(few(range(200), 8))
+    # Peers of a supported release apply the same log as today's, so their levels get more seeds.
+    count = len(few(range(200), 8 if level >= SERVED_LEVEL else 2))
+    first = FIRST_SEED + level * 1_000
     numbers = map(str, (level, highest_level_of(release), first, count))
     printed = subprocess.check_output(
         [sys.executable, "-m", "tests.swarm.old_logs", *numbers], cwd=root, env=peer_environment()
@@ -88,7 +92,7 @@ def test_histories_of_the_swarm_give_the_results_of_the_release(level, programs)
 def test_random_mixes_of_flows_end_in_the_snapshot_of_the_release(level, programs):
     """A snapshot has the age and place of each task."""
     logs = {}
-    for seed in few(range(50), 5):
+    for seed in few(range(50), 5 if level >= SERVED_LEVEL else 2):
         mix = Mix(seed, level)
         mix.run()
         logs[seed] = [(kind, data.hex()) for kind, data in mix.log.entries]

@@ -7,7 +7,7 @@ import pytest
 from gaia_grpc.client import Client
 from gaia_grpc.errors import FailedPreconditionError, TaskFailedError, UnimplementedError
 from gaia_grpc.testing import Cluster
-from tests.compat.releases import PEERS, PROGRAM, released_program, wait_for_level_of_today
+from tests.compat.releases import PEERS, released_program, wait_for_level_of_today
 from tests.compat.test_upgrade import SETTINGS, lead, upgrade
 from tests.compat.test_upgraded_flows import NO_APP
 from tests.services.test_dialogs import Chats, inbox, tutor
@@ -19,10 +19,10 @@ REFUSALS = UnimplementedError, FailedPreconditionError
 """Those of an old peer, and of an upgraded one."""
 
 
-async def test_dialogs_are_refused_until_the_last_peer_of_0_12_0_is_upgraded(tmp_path):
-    old = dict.fromkeys(PEERS, released_program("0.12.0", tmp_path))
+async def test_dialogs_are_refused_until_the_last_peer_of_0_12_0_is_upgraded():
+    old = dict.fromkeys(PEERS, released_program("0.12.0"))
     async with (
-        Cluster(settings=SETTINGS, program=PROGRAM, environment_of=old) as cluster,
+        Cluster(settings=SETTINGS, environment_of=old) as cluster,
         Client.connect(cluster.addresses, timeout=PATIENCE_S) as client,
     ):
         chats, closing = Chats(rig := Rig(client)), []

@@ -42,11 +42,11 @@ class Done(NamedTuple):
 
 
 class Machine:
-    def __init__(self, folder, host, server):
+    def __init__(self, folder, host, server, module):
         self.host, self.root = host, folder / host
         self._share, self._systemctl = folder / "share", folder / f"systemctl-{host}"
         program = (sys.executable, "-SP", "-m", "tests.cli.init.systemctl")
-        line = shlex.join(["env", f"PYTHONPATH={ROOT}", *program, server, str(self.root)])
+        line = shlex.join(["env", f"PYTHONPATH={ROOT}", *program, server, module, str(self.root)])
         self._systemctl.write_text(f'#!/bin/sh\nexec {line} "$@"\n')
         self._systemctl.chmod(0o755)
         self._watched = set()
@@ -149,14 +149,14 @@ def _runs_below(pid, root):
         return False
 
 
-def make_machines(folder, count, server=""):
+def make_machines(folder, count, server="", module="gaia_grpc"):
     """Returns machines whose addresses no other test has, so that all can use the usual ports.
 
-    With the socket of a `command_server`, their units are its forks and have quick keys.
+    With the socket of a `command_server`, their units are its forks, and run `module`.
     """
     draw = random.SystemRandom()
     network = f"127.{draw.randrange(2, 250)}.{draw.randrange(250)}"
-    return [Machine(folder, f"{network}.{11 + number}", server) for number in range(count)]
+    return [Machine(folder, f"{network}.{11 + at}", server, module) for at in range(count)]
 
 
 def answering(monkeypatch, *answers):

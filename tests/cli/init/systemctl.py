@@ -1,8 +1,8 @@
-"""A stand-in for systemctl: `systemctl SERVER ROOT VERB [UNIT]` runs the units below ROOT.
+"""A stand-in for systemctl: `systemctl SERVER MODULE ROOT VERB [UNIT]` runs the units below ROOT.
 
 It runs a unit's own command lines with its drop-ins, environment files and credentials. It knows
 nothing of users and the sandbox; tests/systemd has those. If SERVER is not empty, it is the socket
-of a `command_server`, whose forks run `gaia` with quick keys.
+of a `command_server`, whose forks run MODULE in place of `gaia`.
 """
 
 import os
@@ -12,7 +12,7 @@ import sys
 import time
 from pathlib import Path
 
-SERVER, ROOT, VERB = sys.argv[1], Path(sys.argv[2]), sys.argv[3]
+SERVER, MODULE, ROOT, VERB = sys.argv[1], sys.argv[2], Path(sys.argv[3]), sys.argv[4]
 NAME = sys.argv[-1]
 STATE = ROOT / "run/units"
 PID, LOG = STATE / f"{NAME}.pid", STATE / f"{NAME}.log"
@@ -49,7 +49,7 @@ def run(command, **options):
 
     program, *words = command
     if SERVER and program == str(Path(sys.executable).with_name("gaia")):
-        return start_fork(SERVER, ["-m", "tests.cli.quick_keys", *words], **options)
+        return start_fork(SERVER, ["-m", MODULE, *words], **options)
     return subprocess.Popen(command, **options)
 
 
@@ -115,7 +115,7 @@ def main():
         print(*LOG.read_text().splitlines()[-10:], sep="\n")
         return 0
     with (STATE / "calls").open("a") as calls:
-        print(*sys.argv[3:], file=calls)
+        print(*sys.argv[4:], file=calls)
     if VERB == "enable":
         assert "[Install]" in UNIT.read_text()
         ENABLED.parent.mkdir(exist_ok=True)
