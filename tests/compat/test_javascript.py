@@ -143,6 +143,7 @@ async def mark_all(lesson):
     return sorted(each.text for each in found)
 
 
+@in_ci_for_oldest_and_newest("folder", WITH_DOORS)
 async def test_a_secret_file_keeps_its_tokens(lesson, folder):
     tokens, web = read_json(folder / "tokens.json"), lesson.doors.web
     path = "/api/gaia.cluster.v1.ClusterService/GetSettings"

@@ -14,7 +14,7 @@ from tests.compat.releases import (
     WITH_LINKS,
     SecureCluster,
     Stored,
-    in_ci_for_oldest_and_newest,
+    in_ci_for_newest,
     oldest_and_newest_in_ci,
     read_json,
     wait_for_level_of_today,
@@ -68,7 +68,7 @@ async def test_a_device_that_has_opened_a_link_stays_signed_in(doors, links):
         ]
 
 
-@in_ci_for_oldest_and_newest("stored", WITH_LINKS)
+@in_ci_for_newest("stored", WITH_LINKS)
 async def test_a_student_finishes_her_homework_by_a_printed_link(doors, links):
     expect = pytest.importorskip("playwright.async_api").expect
     from tests.web.browser import open_browser

@@ -8,7 +8,8 @@ from tests.compat.open_alerts import RUNS, TEACHER, WRONG, open_alerts, publish
 from tests.compat.releases import (
     Stored,
     UpgradedCluster,
-    in_ci_for_oldest_and_newest,
+    in_ci_for_newest,
+    oldest_and_newest_in_ci,
     releases_with,
     wait_for_level_of_today,
 )
@@ -23,7 +24,7 @@ PATTERNS = {
 }  # fmt: skip
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(RELEASES))
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "alerts.tar.xz", tmp_path_factory.mktemp("alerts"))
 
@@ -64,7 +65,7 @@ def test_alerts_continue_at_the_level_of_today(stored):
         assert_alerts_continue(stored, cluster)
 
 
-@in_ci_for_oldest_and_newest("stored", RELEASES)
+@in_ci_for_newest("stored", RELEASES)
 def test_alerts_continue_after_a_restore(stored):
     with Cluster(1, backup=stored.folder / "alerts.backup", environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

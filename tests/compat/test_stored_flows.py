@@ -11,7 +11,8 @@ from tests.compat.interface import fields_of
 from tests.compat.releases import (
     Stored,
     UpgradedCluster,
-    in_ci_for_oldest_and_newest,
+    in_ci_for_newest,
+    oldest_and_newest_in_ci,
     releases_with,
     wait_for_level_of_today,
 )
@@ -21,7 +22,7 @@ pytestmark = pytest.mark.e2e
 RELEASES = releases_with("flows.tar.xz")
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(RELEASES))
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "flows.tar.xz", tmp_path_factory.mktemp("flows"))
 
@@ -51,7 +52,7 @@ def test_nothing_is_lost_and_flows_finish_at_the_level_of_today(stored):
         assert_flows_finish(stored, cluster)
 
 
-@in_ci_for_oldest_and_newest("stored", RELEASES)
+@in_ci_for_newest("stored", RELEASES)
 def test_flows_finish_after_a_restore(stored):
     with Cluster(1, backup=stored.folder / "flows.backup", environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

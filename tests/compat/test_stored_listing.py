@@ -8,7 +8,9 @@ from tests.compat.listing import HIGH, LOW, MEDIUM, RUNS, TEACHER, answer, listi
 from tests.compat.releases import (
     Stored,
     UpgradedCluster,
+    in_ci_for_newest,
     in_ci_for_oldest_and_newest,
+    oldest_and_newest_in_ci,
     releases_with,
     wait_for_level_of_today,
 )
@@ -18,7 +20,7 @@ pytestmark = pytest.mark.e2e
 RELEASES = releases_with("listing.tar.xz")
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(RELEASES))
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "listing.tar.xz", tmp_path_factory.mktemp("listing"))
 
@@ -72,6 +74,8 @@ def assert_listing_continues(stored, cluster):
             assert_subscribers_learn_the_end(peer, run, recorded["corrected"][0])
 
 
+# 0.10.0 is the oldest release whose lessons have an entry for each listing.
+@in_ci_for_oldest_and_newest("stored", RELEASES, "0.10.0")
 def test_events_are_unchanged_and_the_list_continues_at_the_floor(stored):
     with UpgradedCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
@@ -85,7 +89,7 @@ def test_the_list_continues_at_the_level_of_today(stored):
         assert_listing_continues(stored, cluster)
 
 
-@in_ci_for_oldest_and_newest("stored", RELEASES)
+@in_ci_for_newest("stored", RELEASES)
 def test_the_list_continues_after_a_restore(stored):
     with Cluster(1, backup=stored.folder / "listing.backup", environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

@@ -12,8 +12,9 @@ from tests.compat.releases import (
     RestoredCluster,
     SecureCluster,
     Stored,
-    in_ci_for_oldest_and_newest,
+    in_ci_for_newest,
     level_of,
+    oldest_and_newest_in_ci,
     releases_with,
     wait_for_level_of_today,
 )
@@ -32,7 +33,7 @@ BRANCHES = {
 }
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(RELEASES))
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "mailboxes.tar.xz", tmp_path_factory.mktemp("mailboxes"))
 
@@ -86,7 +87,7 @@ def test_nothing_is_lost_and_flows_continue_at_the_level_of_today(stored):
         assert_flows_and_rights_continue(stored, cluster, expected)
 
 
-@in_ci_for_oldest_and_newest("stored", RELEASES)
+@in_ci_for_newest("stored", RELEASES)
 def test_flows_continue_after_a_restore(stored):
     with RestoredCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

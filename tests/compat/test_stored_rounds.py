@@ -9,6 +9,7 @@ from tests.compat.releases import (
     RestoredCluster,
     SecureCluster,
     Stored,
+    oldest_and_newest_in_ci,
     releases_with,
     wait_for_level_of_today,
 )
@@ -17,7 +18,7 @@ from tests.compat.rounds import QUESTIONS, Rounds
 pytestmark = pytest.mark.e2e
 
 
-@pytest.fixture(scope="module", params=releases_with("rounds.tar.xz"))
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(releases_with("rounds.tar.xz")))
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "rounds.tar.xz", tmp_path_factory.mktemp("rounds"))
 

@@ -6,14 +6,20 @@ import pytest
 
 from tests.compat.calls import Peer, differences
 from tests.compat.interface import fields_of
-from tests.compat.releases import Stored, UpgradedCluster, releases_with, shifted_clock
+from tests.compat.releases import (
+    Stored,
+    UpgradedCluster,
+    oldest_and_newest_in_ci,
+    releases_with,
+    shifted_clock,
+)
 from tests.compat.skips import DAY_MS, LAST_SKIP_DAYS, clock_of
 from tests.support.patience import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
 
 
-@pytest.fixture(params=releases_with("skips.tar.xz"))
+@pytest.fixture(params=oldest_and_newest_in_ci(releases_with("skips.tar.xz")))
 def stored(request, tmp_path) -> Stored:
     return Stored.unpack(request.param, "skips.tar.xz", tmp_path)
 

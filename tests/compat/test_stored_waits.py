@@ -7,7 +7,8 @@ from tests.compat.releases import (
     RestoredCluster,
     SecureCluster,
     Stored,
-    in_ci_for_oldest_and_newest,
+    in_ci_for_newest,
+    oldest_and_newest_in_ci,
     releases_with,
     wait_for_level_of_today,
 )
@@ -19,7 +20,7 @@ RELEASES = releases_with("waits.tar.xz")
 VERDICT = "Verdict(teacher='kim', points={'style': 2.0, 'content': 0.5})"
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(RELEASES))
 def stored(request, tmp_path_factory):
     return Stored.unpack(request.param, "waits.tar.xz", tmp_path_factory.mktemp("waits"))
 
@@ -56,7 +57,7 @@ def test_nothing_is_lost_and_flows_wake_at_the_level_of_today(stored):
         assert_flows_and_rights_continue(stored, cluster)
 
 
-@in_ci_for_oldest_and_newest("stored", RELEASES)
+@in_ci_for_newest("stored", RELEASES)
 def test_flows_wake_after_a_restore(stored):
     with RestoredCluster(stored, environment=stored.clock) as cluster:
         wait_for_level_of_today(cluster)

@@ -156,7 +156,9 @@ async def test_sentry_gets_one_event_for_each_dead_letter(cluster1, tmp_path, lo
         assert exception["stacktrace"]["frames"][-1]["function"] == "broken"
 
 
-@pytest.mark.parametrize("set_up", ["", "tag", "tag and hook"])
+@pytest.mark.parametrize(
+    "set_up", ["", pytest.param("tag", marks=pytest.mark.long), "tag and hook"]
+)
 async def test_a_sentry_event_has_the_scope_of_its_own_attempt(cluster1, tmp_path, set_up):
     pytest.importorskip("sentry_sdk")
     (tmp_path / "tasks.py").write_text(SENTRY + SCOPES)
