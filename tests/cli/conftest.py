@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable
 
 import pytest
@@ -19,11 +20,18 @@ Gaia = Callable[..., tuple[int, str, str]]
 
 
 @pytest.fixture
+def shared_cluster(request, _shared_clusters) -> Cluster:
+    """The cluster of `gaia`: three peers in `make long` and beside `cluster3`, or else one."""
+    needs_three = os.environ.get("GAIA_LONG") or "cluster3" in request.fixturenames
+    return _shared_clusters(3 if needs_three else 1)
+
+
+@pytest.fixture
 def gaia(
-    cluster3: Cluster, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+    shared_cluster: Cluster, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> Gaia:
     """Returns a function that runs a command and returns (exit code, stdout, stderr)."""
-    monkeypatch.setenv("GAIA_CLUSTER", ",".join(cluster3.addresses))
+    monkeypatch.setenv("GAIA_CLUSTER", ",".join(shared_cluster.addresses))
     monkeypatch.setattr(connect, "REACH_TIMEOUT_S", PATIENCE_S)  # a slow machine answers late
 
     def run(*arguments: str) -> tuple[int, str, str]:

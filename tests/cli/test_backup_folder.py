@@ -96,7 +96,7 @@ def test_keep_deletes_the_backups_of_this_cluster_and_no_others(
 
 @pytest.mark.slow
 def test_a_sealed_backup_without_a_label_is_read_with_its_passphrase(
-    tmp_path: Path, released: Path
+    tmp_path: Path, released: Path, quick_keys
 ) -> None:
     found, path = verify_backup(released), tmp_path / name(1)
     assert find_cluster_id(released) == found.cluster_id

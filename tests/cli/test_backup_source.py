@@ -64,6 +64,7 @@ def test_a_folder_gets_no_backup_that_could_be_stale(seconds_to_find):
         seconds_to_find([WITHOUT_STREAM], may_be_stale=False)
 
 
+@pytest.mark.usefixtures("cluster3")
 def test_a_backup_counts_as_fresh_although_a_follower_takes_no_writes(gaia, tmp_path, monkeypatch):
     find_peers, reports = backup.find_peers, []
 

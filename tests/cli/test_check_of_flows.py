@@ -1,8 +1,6 @@
 """`gaia tasks check` against a secure cluster with waiting flows."""
 
 import json
-import subprocess
-import sys
 from itertools import count
 
 import pytest
@@ -13,6 +11,7 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.cli.workers import check
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.process import free_ports, peer_environment
+from tests.support.forked_commands import run_python
 from tests.support.patience import PATIENCE_S
 from tests.support.worker_process import worker_process
 
@@ -37,14 +36,11 @@ SCHEDULE = 'app.schedule("nightly", review.spec(None), cron="0 2 * * *")'
 @pytest.fixture
 def gaia(tmp_path):
     def run(*arguments, **variables):
-        done = subprocess.run(
-            [sys.executable, "-P", "-m", "gaia_grpc", *arguments],
+        done = run_python(
+            *("-P", "-m", "gaia_grpc", *arguments),
             cwd=tmp_path,
             env=peer_environment(variables),
-            capture_output=True,
-            text=True,
             timeout=2 * PATIENCE_S,
-            check=False,
         )
         return done.returncode, done.stdout, done.stderr
 

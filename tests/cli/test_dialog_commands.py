@@ -44,7 +44,7 @@ def ensure(gaia):
     return run
 
 
-async def test_a_chat_from_its_start_to_its_replacement(gaia, ensure, cluster3):
+async def test_a_chat_from_its_start_to_its_replacement(gaia, ensure, shared_cluster):
     def talk():
         flow, note = ensure('["why"]')
         assert (note, ensure("[]")) == ("enqueued", [flow, "existed already"])
@@ -65,7 +65,7 @@ async def test_a_chat_from_its_start_to_its_replacement(gaia, ensure, cluster3):
         following, note = ensure("[]")
         assert (following != flow, note) == (True, "enqueued")
 
-    async with cluster3.client(timeout=PATIENCE_S) as client:
+    async with shared_cluster.client(timeout=PATIENCE_S) as client:
         worker = Worker(client, name="chats")
         await flows.register(worker)
         async with worker:

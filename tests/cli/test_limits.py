@@ -35,8 +35,8 @@ def test_a_budget_keeps_its_period_unless_it_is_given(gaia):
     assert gaia("budgets", "remove", "oak")[:2] == (0, "oak has no budget now\n")
 
 
-def test_the_sdk_corrects_what_was_spent(cluster3):
-    with connect_blocking(cluster3.addresses) as client:
+def test_the_sdk_corrects_what_was_spent(shared_cluster):
+    with connect_blocking(shared_cluster.addresses) as client:
         client.budgets.put("ash", cap=1)
         assert client.budgets.correct("ash", 0.25).budget.status.spent_micros == 250_000
         client.budgets.delete("ash")

@@ -89,11 +89,11 @@ def names_at(link: str, classroom_id: str) -> dict:
 
 @pytest.mark.usefixtures("ctrl_c")
 @pytest.mark.uncounted
-def test_a_demo_holds_a_class_until_it_is_stopped(cluster3: Cluster) -> None:
+def test_a_demo_holds_a_class_until_it_is_stopped(shared_cluster: Cluster) -> None:
     with subprocess.Popen(
         [
             sys.executable, "-u", "-X", "faulthandler", "-m", "gaia_grpc",
-            "demo", "--web", "--cluster", ",".join(cluster3.addresses),
+            "demo", "--web", "--cluster", ",".join(shared_cluster.addresses),
         ],
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -111,7 +111,7 @@ def test_a_demo_holds_a_class_until_it_is_stopped(cluster3: Cluster) -> None:
             with urllib.request.urlopen(links[0], timeout=PATIENCE_S) as page:
                 assert page.status == 200
             assert names_at(links[0], "5b")["s-1002"]["short"] == "Ben"
-            with connect_blocking(cluster3.addresses) as client:
+            with connect_blocking(shared_cluster.addresses) as client:
                 [opened] = client.sets.list("5b")
                 handed = list(client.answers.list("5b"))
                 assert {each.question_id for each in handed} > {*opened.question_ids[:3]}

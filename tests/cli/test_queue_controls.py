@@ -14,8 +14,8 @@ from tests.support.local_cluster import until
 
 
 @pytest.fixture
-def client(cluster3):
-    with connect_blocking(cluster3.addresses) as client:
+def client(shared_cluster):
+    with connect_blocking(shared_cluster.addresses) as client:
         yield client
 
 

@@ -62,7 +62,10 @@ def in_order_of_claims(cluster, count):
     return asyncio.run(run())
 
 
-@pytest.mark.parametrize("words", ["--failed", "--failed --from-start", "--cause {}"])
+@pytest.mark.parametrize(
+    "words",
+    ["--failed", pytest.param("--failed --from-start", marks=pytest.mark.long), "--cause {}"],
+)
 def test_the_writes_overlap_and_keep_the_order(gaia, cluster3, client, calls, words):
     pair = [[new_task("draft"), new_task("mark", depends_on=[f"#{at}"])] for at in range(0, 200, 2)]
     for _ in range(COUNT // 100):

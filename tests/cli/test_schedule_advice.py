@@ -63,9 +63,9 @@ def test_a_step_that_makes_both_day_fields_count_gets_a_warning(cron, dates, wee
     assert (days_in_2027(either), step_warning(either)) == (matching(any), "")
 
 
-def test_the_command_and_the_sdk_warn_and_create_the_schedule(gaia, cluster3, caplog):
+def test_the_command_and_the_sdk_warn_and_create_the_schedule(gaia, shared_cluster, caplog):
     code, _, error = gaia("schedules", "put", "slow", "--type", "slow", "--cron", "*/45 * * * *")
-    with connect_blocking(cluster3.addresses) as client:
+    with connect_blocking(shared_cluster.addresses) as client:
         client.schedules.put("slow", "slow", cron="*/45 * * * *")
         client.schedules.delete("slow")
     assert (code, "--every 45m" in error, "every=2700" in caplog.text) == (0, True, True)
@@ -76,11 +76,11 @@ def test_a_step_beyond_its_field_creates_no_schedule(gaia):
     assert (code, "--every 90m" in error, "odd" in gaia("schedules")[1]) == (1, True, False)
 
 
-def test_the_doctor_does_not_advise_cancelling_a_finished_task(gaia, cluster3):
+def test_the_doctor_does_not_advise_cancelling_a_finished_task(gaia, shared_cluster):
     def advice():
-        return str(asyncio.run(check_queue(cluster3.addresses, PATIENCE_S)))
+        return str(asyncio.run(check_queue(shared_cluster.addresses, PATIENCE_S)))
 
-    with connect_blocking(cluster3.addresses) as client:
+    with connect_blocking(shared_cluster.addresses) as client:
         client.schedules.put("stuck", "stuck", every=1)
         try:
             asyncio.run(until(lambda: any(s.status.skipped_total for s in client.schedules.list())))

@@ -2,8 +2,6 @@
 
 import asyncio
 import os
-import subprocess
-import sys
 from contextlib import redirect_stdout
 from types import SimpleNamespace
 from unittest.mock import Mock
@@ -17,6 +15,7 @@ from gaia_grpc.cli.secure.secret_output import print_or_withhold
 from gaia_grpc.errors import StartupError
 from gaia_grpc.testing import Cluster, free_ports, peer_environment
 from tests.cli.test_up import free_base_port
+from tests.support.forked_commands import start_python
 from tests.support.local_cluster import until
 
 
@@ -149,8 +148,8 @@ def test_the_log_of_a_server_becomes_private(tmp_path, line, secret):
     words = line.format(*free_ports(2), base=free_base_port()).split()
     with (log := tmp_path / "log").open("w") as file:
         log.chmod(0o644)
-        command = [sys.executable, "-m", "gaia_grpc", *words]
-        with subprocess.Popen(command, cwd=tmp_path, env=peer_environment(), stdout=file) as server:
+        command = "-m", "gaia_grpc", *words
+        with start_python(*command, cwd=tmp_path, env=peer_environment(), stdout=file) as server:
             try:
                 asyncio.run(until(lambda: secret in log.read_text() or server.poll() is not None))
             finally:
