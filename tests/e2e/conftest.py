@@ -8,17 +8,20 @@ from __future__ import annotations
 
 import asyncio
 import os
+import sys
 from collections.abc import AsyncIterator, Callable
 from contextlib import ExitStack
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from gaia_grpc.client import Client
 from gaia_grpc.http2.choice import VARIABLE
-from gaia_grpc.testing import Cluster
+from gaia_grpc.testing import Cluster, _child
 from gaia_grpc.testing.plugin import MakeCluster
-from tests.e2e.support import QUICK
+from tests.e2e.support import PEER_COUNT, QUICK
+from tests.support.forked_commands import start_python
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT, _shared_clusters
 from tests.support.quick_run import SUBJECTS
@@ -64,6 +67,20 @@ def transport(request):
         yield os.environ[VARIABLE]
 
 
+@pytest.fixture
+def forked_programs(monkeypatch):
+    """Forks also the peers that `forked_peers` does not know, such as those of `python -c`."""
+    usual = _child.subprocess
+
+    def start(command, **options):
+        match command:
+            case [sys.executable, "-m" | "-c", *_]:
+                return start_python(*command[1:], **options)
+        return usual.Popen(command, **options)
+
+    monkeypatch.setattr(_child, "subprocess", SimpleNamespace(**{**vars(usual), "Popen": start}))
+
+
 @pytest.fixture(scope="module")
 def gaia_module_cluster(transport):
     with ExitStack() as stack:
@@ -80,6 +97,12 @@ async def cluster3(
     else:
         async with TwinCluster(PATIENT) as twin:
             yield twin
+
+
+@pytest.fixture
+def any_cluster(_shared_clusters: Callable[[int], Cluster]) -> Cluster:
+    """A cluster that the module shares, for tests that are not about peers."""
+    return _shared_clusters(PEER_COUNT)
 
 
 @pytest.fixture(scope="module")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 
 from gaia_grpc.cli.main import main
@@ -67,7 +69,13 @@ def test_peers_move_to_other_peer_addresses(gaia_cluster, capsys, verb, count, s
         main(["doctor", *place, *credentials])
         return f"gaia peers move {' '.join(moves)}" in " ".join(capsys.readouterr().out.split())
 
-    cluster.wait_until(is_named, "the doctor's advice", PATIENCE_S)
+    def is_named_or_rests():
+        """A run of the doctor is too costly for the usual rate of polling."""
+        if not (found := is_named()):
+            time.sleep(1)
+        return found
+
+    cluster.wait_until(is_named_or_rests, "the doctor's advice", PATIENCE_S)
     assert all(is_named() for _ in range(5)), "also while the peer asks for votes"
     assert main(["peers", verb, *moves, *place, *credentials]) == 0
     cluster.wait_ready(PATIENCE_S)

@@ -17,6 +17,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
+from tests.e2e.support import PEER_COUNT
 
 ERRORS = 5
 
@@ -117,7 +118,7 @@ async def test_a_cluster_that_lost_its_majority_refuses_and_comes_back_from_one_
     await cluster.aio.terminate(survivor)
     made = await told(capsys, "backup", str(file), "--data-dir", str(data_dir))
     assert int(made["index"]) > 0
-    async with Cluster(3, backup=file) as restored, restored.client() as client:
+    async with Cluster(PEER_COUNT, backup=file) as restored, restored.client() as client:
         tasks, alerts, sums = await knowledge(client)
         assert [task.task_id for task in tasks] == [task.task_id for task in before[0]]
         assert [alert.alert_id for alert in alerts] == [alert.alert_id for alert in before[1]]

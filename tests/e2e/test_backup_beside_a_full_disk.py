@@ -9,6 +9,7 @@ import pytest
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.process import peer_environment
+from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 
 FULL_PEER = """
@@ -40,9 +41,11 @@ sys.exit(main())
 """
 
 
-def gaia(*arguments, program=("-m", "gaia_grpc"), **variables):
+def gaia(*arguments, is_older=False, **variables):
+    # A fork has already loaded the feature level.
+    program = [sys.executable, "-c", OLDER_VERSION] if is_older else [gaia_program()]
     done = subprocess.run(
-        [sys.executable, *program, *map(str, arguments)],
+        [*program, *map(str, arguments)],
         env=peer_environment(variables),
         capture_output=True,
         text=True,
@@ -52,6 +55,7 @@ def gaia(*arguments, program=("-m", "gaia_grpc"), **variables):
     return done.returncode, done.stderr
 
 
+@pytest.mark.usefixtures("forked_programs")
 async def test_a_follower_gives_a_backup_with_all_acknowledged_writes(tmp_path):
     async def write():
         while True:
@@ -105,7 +109,7 @@ def test_data_of_a_newer_level_is_not_called_damaged(tmp_path, has_snapshot):
         place += ("--peer", f"n1={peer.peer_address}")
         commands += [("serve", "--node-id", "n1", "--data-dir", peer.data_dir, *place)]
         for command in commands:
-            code, error = gaia(*command, program=("-c", OLDER_VERSION))
+            code, error = gaia(*command, is_older=True)
             assert code == 1, error
             assert f"understands {FEATURE_LEVEL - 1}, so use a newer version" in error
             assert not any(word in error for word in ("damaged", "trusted")), error

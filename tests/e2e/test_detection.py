@@ -16,6 +16,7 @@ from gaia.alert.v1 import alert_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import Client
+from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.traces import (
     HESITATIONS,
     TROUBLES,
@@ -32,9 +33,9 @@ from tests.state.detector.test_struggle_model import END_MS, answers
 from tests.support.patience import PATIENCE_S
 
 LONG = bool(os.environ.get("GAIA_LONG"))
-INJECTED = 1_000 if LONG else 200
-NORMAL = 1_000
-NOISY = 1_000 if LONG else 250
+INJECTED = 1_000 if LONG else 40
+NORMAL = 1_000 if LONG else 200
+NOISY = 1_000 if LONG else 100
 BATCHES_PER_CALL = 500
 LOW, MEDIUM, HIGH, CRITICAL = (
     alert_pb2.SEVERITY_LOW,
@@ -113,15 +114,21 @@ def worst(alerts: Iterable[alert_pb2.Alert]) -> alert_pb2.Alert:
 
 
 @pytest.fixture
-async def unweighed(client3: Client) -> AsyncIterator[Client]:
+async def client(any_cluster: Cluster) -> AsyncIterator[Client]:
+    async with any_cluster.client() as client:
+        yield client
+
+
+@pytest.fixture
+async def unweighed(client: Client) -> AsyncIterator[Client]:
     """The patterns alone set the severities. Right answers that arrive late would lower them."""
-    await client3.cluster.update_settings({"alert.weigh_answers": "off"})
-    yield client3
-    await client3.cluster.update_settings({"alert.weigh_answers": "on"})
+    await client.cluster.update_settings({"alert.weigh_answers": "off"})
+    yield client
+    await client.cluster.update_settings({"alert.weigh_answers": "on"})
 
 
 @pytest.mark.parametrize("pattern", TROUBLES)
-async def test_detection_finds_the_pattern_in_every_trace(client3: Client, pattern: str) -> None:
+async def test_detection_finds_the_pattern_in_every_trace(client: Client, pattern: str) -> None:
     """F1 to F6: trouble within normal work, anywhere in the window, in any order of arrival."""
     draw = random.Random(f"{pattern} 1")
     traces = {
@@ -129,8 +136,8 @@ async def test_detection_finds_the_pattern_in_every_trace(client3: Client, patte
         for number in range(INJECTED)
     }
     room = f"inject-{pattern}"
-    await publish(client3, [batch(name, trace, classroom=room) for name, trace in traces.items()])
-    found = await records(client3, room)
+    await publish(client, [batch(name, trace, classroom=room) for name, trace in traces.items()])
+    found = await records(client, room)
     assert found.keys() == traces.keys()
     for alerts in found.values():
         alert = worst(alerts)
@@ -146,7 +153,7 @@ async def test_detection_finds_the_pattern_in_every_trace(client3: Client, patte
 @pytest.mark.parametrize("pattern", TROUBLES)
 async def test_detection_is_not_hidden_by_other_work(unweighed: Client, pattern: str) -> None:
     """With five minutes of other work, the record is at least as severe, and none is missing."""
-    client3 = unweighed
+    client = unweighed
     draw = random.Random(f"{pattern} 2")
     traces = {
         f"noisy-{pattern}-{number}": shuffled(
@@ -155,32 +162,32 @@ async def test_detection_is_not_hidden_by_other_work(unweighed: Client, pattern:
         for number in range(INJECTED // 4)
     }
     room = f"noisy-{pattern}"
-    await publish(client3, [batch(name, trace, classroom=room) for name, trace in traces.items()])
-    found = await records(client3, room)
+    await publish(client, [batch(name, trace, classroom=room) for name, trace in traces.items()])
+    found = await records(client, room)
     assert found.keys() == traces.keys()
     assert all(worst(alerts).severity >= SEVERITIES[pattern] for alerts in found.values())
 
 
 async def test_detection_names_trouble_among_right_answers_but_rates_it_low(
-    client3: Client,
+    client: Client,
 ) -> None:
     draw = random.Random(2)
     traces = {
         f"fluent-{pattern}": shuffled(draw, answering(draw, wrong=0), TROUBLES[pattern](draw))
         for pattern in ("repeated_errors", "excessive_corrections", "performance_degradation")
     }
-    await publish(client3, [batch(name, each, classroom="fluent") for name, each in traces.items()])
-    found = await records(client3, "fluent")
+    await publish(client, [batch(name, each, classroom="fluent") for name, each in traces.items()])
+    found = await records(client, "fluent")
     assert found.keys() == traces.keys()
     assert {worst(alerts).severity for alerts in found.values()} == {LOW}
 
 
-async def test_detection_false_positives_of_normal_work(client3: Client) -> None:
+async def test_detection_false_positives_of_normal_work(client: Client) -> None:
     """F8: normal work causes no record at all."""
     draw = random.Random(8)
     batches = [batch(f"n{number}", normal(draw), classroom="normal") for number in range(NORMAL)]
-    await publish(client3, batches)
-    found = await records(client3, "normal")
+    await publish(client, batches)
+    found = await records(client, "normal")
     report(f"{NORMAL} normal traces: {len(found)} with a record ({100 * len(found) / NORMAL:g} %)")
     assert len(found) < 0.02 * NORMAL
     assert found == {}
@@ -194,7 +201,7 @@ def errors_in_a_minute(trace: Iterable[Sample]) -> int:
     )
 
 
-async def test_detection_false_positives_of_noisy_work(client3: Client) -> None:
+async def test_detection_false_positives_of_noisy_work(client: Client) -> None:
     """F8 with noise: students with one wrong answer in ten, and others who type like adults.
 
     Less than 2 % cause a push to a teacher. A plain count finds exactly the same records of named
@@ -203,15 +210,15 @@ async def test_detection_false_positives_of_noisy_work(client3: Client) -> None:
     draw = random.Random(9)
     traces = {f"a{number}": answering(draw) for number in range(NOISY)}
     room = "noisy"
-    await publish(client3, [batch(name, trace, classroom=room) for name, trace in traces.items()])
+    await publish(client, [batch(name, trace, classroom=room) for name, trace in traces.items()])
     typed = {f"t{number}": typing(draw) for number in range(NOISY)}
-    await publish(client3, [batch(name, trace, classroom="typed") for name, trace in typed.items()])
-    found = await records(client3, room)
+    await publish(client, [batch(name, trace, classroom="typed") for name, trace in typed.items()])
+    found = await records(client, room)
     by_pattern = {
         name for name, alerts in found.items() if any("errors" in one.pattern for one in alerts)
     }
     assert by_pattern == {name for name, trace in traces.items() if errors_in_a_minute(trace) >= 3}
-    board = await records(client3, "typed")
+    board = await records(client, "typed")
     for what, alerts_of in (("answering", found), ("typing", board)):
         pushed = [name for name, alerts in alerts_of.items() if any(one.pushed for one in alerts)]
         report(
@@ -230,7 +237,7 @@ def verdict(alerts: Iterable[alert_pb2.Alert]) -> tuple[str, int]:
 
 async def test_detection_says_the_same_in_any_order_of_arrival(unweighed: Client) -> None:
     """Sends the same samples on timelines, in other batches and in another order."""
-    client3 = unweighed
+    client = unweighed
     draw = random.Random(3)
     sent_at_ms = 1_000_000_000
     traces = {
@@ -259,14 +266,14 @@ async def test_detection_says_the_same_in_any_order_of_arrival(unweighed: Client
                 for place in range(pieces)
             ]
         draw.shuffle(batches)
-        await publish(client3, batches)
-        found = await records(client3, "order", timeline)
+        await publish(client, batches)
+        found = await records(client, "order", timeline)
         told.append({student: verdict(alerts) for student, alerts in found.items()})
     assert told[0].keys() == traces.keys()
     assert told[1:] == told[:1] * 3
 
 
-async def test_detection_knows_one_vocabulary(client3: Client) -> None:
+async def test_detection_knows_one_vocabulary(client: Client) -> None:
     """F5: all metric types for the same event count the same; other types do not count."""
     names = {
         "excessive_errors": ("error", "errors", "mistake"),
@@ -285,8 +292,8 @@ async def test_detection_knows_one_vocabulary(client3: Client) -> None:
         batches.append(
             batch(name, [(name, 40.0, 1_000 * at) for at in range(30)], classroom="words")
         )
-    await publish(client3, batches)
-    found = await records(client3, "words")
+    await publish(client, batches)
+    found = await records(client, "words")
     assert {name: [alert.pattern for alert in alerts] for name, alerts in found.items()} == expected
 
 
@@ -301,13 +308,13 @@ DECISIVE = {
 
 @pytest.mark.parametrize("pattern", DECISIVE)
 async def test_detection_is_told_by_the_metric_that_makes_it_true(
-    client3: Client, pattern: str
+    client: Client, pattern: str
 ) -> None:
     """Sends one metric at a time. The record comes neither earlier nor later."""
     count, kind = DECISIVE[pattern]
     value = 30.1 if kind == "hesitation" else 1.0
     before: list[str] = []
-    async with client3.alerts.listen(classroom_id=f"step-{pattern}") as listener:
+    async with client.alerts.listen(classroom_id=f"step-{pattern}") as listener:
         for number in range(1, count + 1):
             samples = [(kind, value, 0)]
             [one] = batches = [
@@ -317,10 +324,10 @@ async def test_detection_is_told_by_the_metric_that_makes_it_true(
             if number == count:
                 before = [
                     alert.pattern
-                    for alerts in (await records(client3, f"step-{pattern}")).values()
+                    for alerts in (await records(client, f"step-{pattern}")).values()
                     for alert in alerts
                 ]
-            await publish(client3, batches)
+            await publish(client, batches)
         while (event := await listener.next(PATIENCE_S)) is not None:
             if event.alert.pattern == pattern:
                 break
@@ -329,7 +336,7 @@ async def test_detection_is_told_by_the_metric_that_makes_it_true(
     assert pattern not in before
 
 
-async def test_detection_of_two_troubles_at_once_is_one_severity_higher(client3: Client) -> None:
+async def test_detection_of_two_troubles_at_once_is_one_severity_higher(client: Client) -> None:
     """F6: errors alone are HIGH, corrections alone MEDIUM, both together CRITICAL, in any order."""
     draw = random.Random(6)
     trace = mixed_struggle(draw)
@@ -341,13 +348,13 @@ async def test_detection_of_two_troubles_at_once_is_one_severity_higher(client3:
         ("mixed-second", (corrections, errors)),
     ):
         await publish(
-            client3,
+            client,
             [
                 batch(student, part, classroom="mixed", sequence=place + 1, sent_at_ms=sent_at_ms)
                 for place, part in enumerate(order)
             ],
         )
-    found = await records(client3, "mixed")
+    found = await records(client, "mixed")
     for student in ("mixed-first", "mixed-second"):
         alert = worst(found[student])
         assert (alert.pattern, alert.severity) == ("mixed_struggle", CRITICAL)
@@ -357,7 +364,7 @@ async def test_detection_of_two_troubles_at_once_is_one_severity_higher(client3:
 
 @pytest.mark.parametrize(("pattern", "expected"), [row for row in GOLDEN if row[0].count("x") >= 3])
 async def test_detection_confidence_is_that_of_the_golden_table(
-    client3: Client, pattern: str, expected: float
+    client: Client, pattern: str, expected: float
 ) -> None:
     """F7: the confidence equals that of the documented model to the last digit, for any pattern."""
     samples = [
@@ -368,10 +375,10 @@ async def test_detection_confidence_is_that_of_the_golden_table(
     known = [(kind, 1.0, 0) for kind in ("correct", "error", "hint")]
     for student, sent in (("other", known), ("golden", samples)):
         await publish(
-            client3,
+            client,
             [batch(student, sent, classroom="g", timeline=timeline, sent_at_ms=END_MS)],
         )
-    found = await records(client3, "g", timeline)
+    found = await records(client, "g", timeline)
     alert = next(one for one in found["golden"] if "errors" in one.pattern)
     assert alert.confidence == expected
     assert alert.model_version

@@ -122,6 +122,7 @@ async def wait_for(places, *, present=(), absent=(), timeout_s=PATIENCE_S, **opt
         assert found == [*present], place
 
 
+@pytest.mark.usefixtures("forked_programs")
 @pytest.mark.parametrize("is_one_down", few([True, False], 1))
 @pytest.mark.parametrize("engine", ["raft", "jetstream"])
 async def test_a_deleted_student_is_in_no_file(tmp_path, engine, is_one_down):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
 import subprocess
 import threading
@@ -24,6 +25,7 @@ from tests.support.nats_cell import ask_nats
 from tests.support.patience import PATIENCE_S
 
 ALONE = {"GAIA_STREAM_COPIES": "1", "GAIA_STORAGE_SNAPSHOT_KEEP_ENTRIES": "1"}
+WRITERS_PAUSE_S = 0 if os.environ.get("GAIA_LONG") else 0.02
 
 
 @pytest.fixture
@@ -165,7 +167,7 @@ def test_a_deleted_student_leaves_the_servers_files_while_others_write(nats, tmp
 
     def write(client):
         count = 0
-        while not done.is_set():
+        while not done.wait(WRITERS_PAUSE_S):
             client.tasks.enqueue("grade", b"%d" % count)
             count += 1
         return count

@@ -63,7 +63,7 @@ class Machine(ServerProcess):
 
 
 @pytest.fixture
-def machine(tmp_path: Path) -> Iterator[Machine]:
+def machine(tmp_path: Path, forked_programs: None) -> Iterator[Machine]:
     found = Machine(tmp_path)
     yield found
     found.kill()

@@ -7,6 +7,7 @@ import pytest
 from gaia_grpc.app import App, Dialog
 from gaia_grpc.client import Fail, Worker, current_job
 from gaia_grpc.testing import Cluster
+from tests.e2e.support import PEER_COUNT
 from tests.e2e.test_conformance import TIMEOUT_S
 from tests.e2e.test_node_package import PATIENT_SESSIONS, add_principal, app, printed, run_tests
 
@@ -38,7 +39,7 @@ async def chat(history: list[str]) -> list[str]:
 @pytest.mark.timeout(TIMEOUT_S)
 async def test_a_caller_talks_to_a_python_flow(app, tmp_path):
     async with (
-        Cluster(3, secure=True, settings=PATIENT_SESSIONS) as cluster,
+        Cluster(PEER_COUNT, secure=True, settings=PATIENT_SESSIONS) as cluster,
         cluster.client() as client,
     ):
         types = ("--task-type=chat", "--task-type=unserved")

@@ -51,8 +51,10 @@ def buf_curl(*arguments: str) -> str:
 
 
 @pytest.mark.parametrize("reflection", ["grpc-v1", "grpc-v1alpha"])
-def test_buf_curl_lists_the_services_through_reflection(cluster3: Cluster, reflection: str) -> None:
-    url = f"http://{cluster3.addresses[0]}"
+def test_buf_curl_lists_the_services_through_reflection(
+    any_cluster: Cluster, reflection: str
+) -> None:
+    url = f"http://{any_cluster.addresses[0]}"
     listed = buf_curl("--reflect-protocol", reflection, "--list-services", url).split()
     assert {
         "gaia.alert.v1.AlertService",
@@ -64,8 +66,8 @@ def test_buf_curl_lists_the_services_through_reflection(cluster3: Cluster, refle
     } <= set(listed)
 
 
-def test_buf_curl_calls_a_method_through_reflection(cluster3: Cluster) -> None:
-    base = f"http://{cluster3.addresses[0]}"
+def test_buf_curl_calls_a_method_through_reflection(any_cluster: Cluster) -> None:
+    base = f"http://{any_cluster.addresses[0]}"
     body = json.dumps({"taskType": "curled", "priority": 2})
     answer: dict[str, Any] = json.loads(
         buf_curl("-d", body, f"{base}/gaia.task.v1.TaskService/EnqueueTask")
@@ -128,7 +130,7 @@ def example(name: str, language: str) -> tuple[str, str]:
     return page, page.partition(f"```{language}\n")[2].partition("```")[0]
 
 
-def test_the_example_in_java(cluster3: Cluster, tmp_path: Path) -> None:
+def test_the_example_in_java(any_cluster: Cluster, tmp_path: Path) -> None:
     page, code = example("apps/other-languages.md", "java")
     shown = page.partition(code)[2].partition("```text\n")[2].partition("```")[0]
     commands = page.partition(code)[2].partition("```sh\n")[2].partition("```")[0]
@@ -138,7 +140,7 @@ def test_the_example_in_java(cluster3: Cluster, tmp_path: Path) -> None:
             pytest.skip(f"{name}.jar is not installed")
     shutil.copytree(ROOT / "protos", tmp_path / "gaia" / "protos")
     (app := tmp_path / "my-app").mkdir()
-    (app / "Main.java").write_text(code.replace("127.0.0.1:50051", cluster3.addresses[0]))
+    (app / "Main.java").write_text(code.replace("127.0.0.1:50051", any_cluster.addresses[0]))
     printed = run("bash", "-ec", commands, folder=tmp_path / "gaia", JAVA_TOOL_OPTIONS=BRIEF_JVM)
     assert printed == shown != ""
     generate("Java", tmp_path)

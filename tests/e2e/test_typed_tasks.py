@@ -124,8 +124,8 @@ def test_the_examples_web_app_needs_only_the_role_caller(gaia_cluster, tmp_path)
         add = [gaia_program(), "access", "add", name, *rights.split()]
         subprocess.run([*add, "--to", tmp_path], env=os.environ | variables, check=True)
         variables["GAIA_CREDENTIALS"] = tmp_path / f"{name}.json"
-        command, folder = [sys.executable, "-m", *words], ROOT / "examples/essays"
-        process = subprocess.Popen(command, cwd=folder, env=os.environ | variables, **options)
+        folder = ROOT / "examples/essays"
+        process = start_python("-m", *words, cwd=folder, env=os.environ | variables, **options)
         stack.enter_context(process)
         stack.callback(process.kill)
         return process
