@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+import os
 import random
 import statistics
 from collections.abc import AsyncIterator
@@ -33,7 +34,8 @@ from tests.support.patience import PATIENCE_S
 from tests.support.twin_cluster import Served
 
 HIGH = alert_pb2.SEVERITY_HIGH
-LEADERS = 3
+IS_LONG = bool(os.environ.get("GAIA_LONG"))
+LEADERS = 3 if IS_LONG else 2
 """Number of peers that are killed while the subscribers read."""
 
 
@@ -289,7 +291,8 @@ async def test_alert_subscribers_that_roam_while_leaders_are_killed_get_each_ale
     assert sum(roamer.broken for roamer in roamers) > 0
 
 
-HEALTHY, STALLED, NOISE = 90, 10, 400
+HEALTHY, STALLED = (90, 10) if IS_LONG else (18, 2)
+NOISE = 400
 WRITE_TIMEOUT_MS = 2_000
 PACE_S = 0.2
 """Between two alerts. Without it, the wait for the timeout would keep all cores busy."""

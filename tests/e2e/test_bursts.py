@@ -17,7 +17,9 @@ BURST = 1_000
 COMPLETED = task_pb2.TASK_STATE_COMPLETED
 
 
-@pytest.mark.parametrize("is_killed", [False, True], ids=["calm", "leader-killed"])
+@pytest.mark.parametrize(
+    "is_killed", [pytest.param(False, marks=pytest.mark.long), True], ids=["calm", "leader-killed"]
+)
 async def test_burst_of_a_thousand_completions_loses_nothing(
     cluster3: Cluster, is_killed: bool
 ) -> None:

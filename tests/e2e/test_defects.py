@@ -28,6 +28,7 @@ from tests.e2e.support import changed_settings, eventually, live_session
 from tests.support.forked_commands import python_command
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
+from tests.support.quick_run import few
 
 SNAPSHOTS = {
     "GAIA_STORAGE_SNAPSHOT_EVERY_ENTRIES": "50",
@@ -199,7 +200,7 @@ async def test_defect_24_no_bytes_stop_a_peer(cluster3: Cluster, client3: Client
     """The defect: one malformed command reaches every log and stops every peer."""
     methods = list(unary_methods())
     assert len(methods) > 30
-    for address in cluster3.addresses:
+    for address in few(cluster3.addresses, 1):
         channel = client3.peer(address).channel
         for method in methods:
             call: Any = channel.unary_unary(

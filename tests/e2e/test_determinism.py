@@ -23,7 +23,7 @@ from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import QUICK, SESSIONS_FAIL
 from tests.support.patience import PATIENCE_S
 
-EVERY = 500 if os.environ.get("GAIA_LONG") else 250
+EVERY = 500 if os.environ.get("GAIA_LONG") else 170
 ENTRIES = 3 * EVERY
 DAY_S = 86_400
 SHORT_TIMES = {**QUICK, **SESSIONS_FAIL, "task.claim_timeout": "2s"}

@@ -11,6 +11,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import GaiaError, OutcomeUnknownError
 from gaia_grpc.testing.plugin import MakeCluster
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 
 
 class Writers:
@@ -81,7 +82,7 @@ async def test_leader_killed_under_load_loses_and_doubles_nothing(
         writers = Writers(client, 16)
         writers.start()
         await writers.reach(200)
-        for _ in range(2):
+        for _ in few(range(2), 1):
             leader = await cluster.aio.leader()
             await cluster.aio.kill(leader)
             await writers.reach(len(writers.acknowledged) + 200)

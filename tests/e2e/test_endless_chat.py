@@ -21,7 +21,7 @@ from tests.support.patient_clusters import PATIENT
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(1_800)]
 IS_LONG = bool(os.environ.get("GAIA_LONG"))
-TURNS, MEASURED, KILLS = (5_000, 100, 12) if IS_LONG else (120, ROUND_TURNS, 2)
+TURNS, MEASURED, KILLS = (5_000, 100, 12) if IS_LONG else (80, ROUND_TURNS, 1)
 OUTPUT_KIB = 1_024 if IS_LONG else 32
 """The whole output does not fit into half of it."""
 QUESTIONS = [f"q{number:04}" for number in range(TURNS)]

@@ -3,7 +3,7 @@
 A class has 30 students with three apps, who send 6,000 metrics in 5 minutes. Five of them get into
 trouble. Five workers grade 100 papers, and four teachers get each alert, two of them on web pages.
 The audit compares all that the cluster holds with what was planned. The classes run 60 times faster
-than real ones, or in real time with `GAIA_LONG=1`.
+than real ones, or in real time with `GAIA_LONG=1`. In CI, leaders die only in a smaller class.
 """
 
 from __future__ import annotations
@@ -20,21 +20,28 @@ from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.classroom.school import ClassOptions, ClassReport, School
 from gaia_grpc.testing import Cluster, SocketAlerts, WebProcess
+from gaia_grpc.testing.plugin import MakeCluster
 from tests.e2e.support import eventually
 from tests.support.patience import PATIENCE_S
+from tests.support.patient_clusters import NOBODY_IS_LOST, PATIENT
 
 pytestmark = [pytest.mark.embedded_only, pytest.mark.timeout(1_200)]
 
 LONG = bool(os.environ.get("GAIA_LONG"))
-KILLS = 3
 SAMPLE_S = 0.1
 
 RecordProperty = Callable[[str, object], None]
 
 
-@pytest.fixture(scope="module")
-def web(_shared_clusters: Callable[[int], Cluster]) -> Iterator[WebProcess]:
-    with WebProcess(_shared_clusters(3).addresses) as web:
+@pytest.fixture
+def cluster3(log_name: str, gaia_cluster: MakeCluster) -> Cluster:
+    """New for each class: audits and restarts would read the log of an earlier one again."""
+    return gaia_cluster(3, settings={**PATIENT, **NOBODY_IS_LOST})
+
+
+@pytest.fixture
+def web(cluster3: Cluster) -> Iterator[WebProcess]:
+    with WebProcess(cluster3.addresses) as web:
         yield web
 
 
@@ -103,16 +110,16 @@ async def reach(school: School, class_ms: float) -> None:
         await asyncio.sleep(SAMPLE_S / 10)
 
 
-def check(report: ClassReport) -> None:
+def check(report: ClassReport, *, metrics: int = 6_000, papers: int = 100) -> None:
     """Checks that every number is right, and that the class was no smaller than it should be."""
     assert [(row.what, row.expected, row.found) for row in report.rows if not row.ok] == []
     assert len(report.rows) == 21
     assert report.alert.count == 2 * 2 * 5, "two teachers, two events for each student in trouble"
     expected = {row.what: row.expected for row in report.rows}
     assert expected["sessions registered = healthy"] == "10"
-    assert expected["metrics planned = recorded by the SDK"] == "6000"
+    assert expected["metrics planned = recorded by the SDK"] == str(metrics)
     assert expected["frustration events injected = alerts raised"] == "5"
-    assert expected["tasks enqueued = completed, each exactly once"] == "100"
+    assert expected["tasks enqueued = completed, each exactly once"] == str(papers)
     assert expected["peers with equal state hashes"] == "3"
 
 
@@ -134,13 +141,27 @@ async def test_full_system_a_class_reconciles_to_the_last_metric(
     record(record_property, report)
 
 
+@pytest.mark.parametrize(
+    ("size", "metrics", "kills"),
+    [
+        pytest.param(
+            ClassOptions(students=10, papers=30, speed=30.0, seed=2), 2_000, 2, id="small"
+        ),
+        pytest.param(options(speed=30.0, seed=2), 6_000, 3, id="whole", marks=pytest.mark.long),
+    ],
+)
 async def test_full_system_leaders_killed_at_random_moments_change_no_number(
-    cluster3: Cluster, web: WebProcess, record_property: RecordProperty
+    cluster3: Cluster,
+    web: WebProcess,
+    record_property: RecordProperty,
+    size: ClassOptions,
+    metrics: int,
+    kills: int,
 ) -> None:
     # Leaders die before the last papers come, also on a machine on which a class takes longer.
-    school = School(cluster3.addresses, options(speed=30.0, seed=2))
+    school = School(cluster3.addresses, size)
     draw = random.Random(None if LONG else 2)
-    moments = sorted(draw.uniform(0.05, 0.8) * school.plan.length_ms for _ in range(KILLS))
+    moments = sorted(draw.uniform(0.05, 0.8) * school.plan.length_ms for _ in range(kills))
     term = cluster3.status("n1").term
     loop = asyncio.get_running_loop()
     begin_s = loop.time()
@@ -170,9 +191,10 @@ async def test_full_system_leaders_killed_at_random_moments_change_no_number(
         killing.cancel()
         sampling.cancel()
         await asyncio.wait({killing, sampling})
-    check(report)
-    assert len(killed) == KILLS
-    assert cluster3.status("n1").term >= term + KILLS
-    record(record_property, report)
-    record_property("killed", json.dumps(killed))
-    record_property("acknowledged", json.dumps(acknowledged))
+    check(report, metrics=metrics, papers=size.papers)
+    assert len(killed) == kills
+    assert cluster3.status("n1").term >= term + kills
+    if metrics == 6_000:  # `make report` shows the whole class
+        record(record_property, report)
+        record_property("killed", json.dumps(killed))
+        record_property("acknowledged", json.dumps(acknowledged))

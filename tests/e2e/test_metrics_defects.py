@@ -21,6 +21,7 @@ from gaia_grpc.errors import UnavailableError
 from gaia_grpc.testing import Cluster
 from tests.support.metric_answers import WINDOW_MS, assert_measured
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 from tests.support.twin_cluster import Served
 
 pytestmark = pytest.mark.both_logs
@@ -160,9 +161,9 @@ async def test_defect_18_a_flush_that_fails_keeps_every_metric(
 
 
 async def test_defect_19_a_metric_leaves_its_window_in_time(client3: Client) -> None:
-    """With a metric a minute for 20 minutes, the window never has more than the last five."""
+    """With a metric a minute, the window never has more than the last five."""
     start_ms = 1_700_000_000_000
-    for minute in range(20):
+    for minute in few(range(20), 8):
         at_ms = start_ms + minute * 60_000
         batch = make_batch(
             "d19", minute + 1, ("score", minute), sent_at_ms=at_ms, timeline_id="d19"

@@ -7,6 +7,7 @@ tests/services/test_true_times.py has T5 with its real time of ten minutes.
 from __future__ import annotations
 
 import asyncio
+import os
 import time
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable
@@ -301,6 +302,7 @@ async def test_task_of_low_priority_waits_no_longer_than_the_bound_of_ageing(
     Only tasks that came less than (2 - 0 + 1) intervals later may overtake the low one.
     """
     interval_ms = 1_000
+    batch_size, pause_s = (5, 0.02) if os.environ.get("GAIA_LONG") else (2, 0.05)
     came: dict[str, int] = {}
     overtaken_by: list[task_pb2.Task] = []
     async with (
@@ -309,7 +311,7 @@ async def test_task_of_low_priority_waits_no_longer_than_the_bound_of_ageing(
     ):
         low = (await client.tasks.enqueue("flood", b"low", priority=0)).task
         while True:
-            batch = [task_pb2.NewTask(task_type="flood", priority=2)] * 5
+            batch = [task_pb2.NewTask(task_type="flood", priority=2)] * batch_size
             for task in (await client.tasks.enqueue_batch(batch)).tasks:
                 came[task.task_id] = task.create_time.ToMilliseconds()
             [claimed] = (await client.tasks.claim(session.session_id, task_types=["flood"])).tasks
@@ -317,7 +319,7 @@ async def test_task_of_low_priority_waits_no_longer_than_the_bound_of_ageing(
             if claimed.task_id == low.task_id:
                 break
             overtaken_by.append(claimed)
-            await asyncio.sleep(0.02)
+            await asyncio.sleep(pause_s)
     latest_ms = max(came[task.task_id] for task in overtaken_by) - low.create_time.ToMilliseconds()
     report(f"overtaken by {len(overtaken_by)} of {len(came)}, the last {latest_ms} ms younger")
     assert len(overtaken_by) < len(came), "no flood: nothing higher was left"

@@ -127,7 +127,9 @@ async def kill_and_restart(cluster: Cluster, node_id: str, watcher: Watcher) -> 
     await cluster.aio.restart(node_id)
 
 
-@pytest.mark.parametrize("snapshot_every_entries", ["50000", "60"])
+@pytest.mark.parametrize(
+    "snapshot_every_entries", [pytest.param("50000", marks=pytest.mark.long), "60"]
+)
 async def test_a_roaming_watcher_sees_each_task_reach_its_end(
     gaia_cluster: MakeCluster, snapshot_every_entries: str
 ) -> None:
