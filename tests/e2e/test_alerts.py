@@ -406,6 +406,7 @@ async def test_defect_16_a_storm_of_metrics_is_no_storm_of_alerts(client3: Clien
     assert len(events) <= 4
 
 
+@pytest.mark.long
 @pytest.mark.embedded_only
 async def test_defect_17_events_of_a_burst_reach_a_slow_reader_over_a_stop(
     cluster3: Cluster, client3: Client

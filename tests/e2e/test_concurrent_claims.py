@@ -11,6 +11,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
 from typing import Any
 
+import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.testing.injured import CLIENTS, InjuredCluster
@@ -85,6 +86,7 @@ def claim_operations(history: History, numbers: dict[str, int]) -> list[Operatio
     return operations
 
 
+@pytest.mark.long
 async def test_task_concurrent_claims_are_linearizable_over_a_killed_leader(
     tmp_path: Path,
 ) -> None:

@@ -253,6 +253,7 @@ def test_a_worker_that_drops_a_refused_result_fails_only_with_the_option(tmp_pat
     assert 'broke the rule "refusal": it did not call FailTask for a result' in done.stderr
 
 
+@pytest.mark.long
 @pytest.mark.timeout(TIMEOUT_S)
 def test_a_worker_that_parses_with_int_passes_unless_it_drops_a_refused_result(tmp_path):
     """`int` rejects the payload with leading zeros, so only the one with spaces gets a result."""

@@ -7,8 +7,10 @@ from contextlib import suppress
 from itertools import cycle
 
 import pytest
+from gaia.cluster.v1.cluster_pb2 import GetStatusResponse
 
 from gaia_grpc.cli.main import main
+from gaia_grpc.cli.status_view import own_problem, who_writes
 from gaia_grpc.client import Client
 from gaia_grpc.errors import OutcomeUnknownError, ResourceExhaustedError, UnavailableError
 from gaia_grpc.testing.disk import small_disk_missing
@@ -29,6 +31,13 @@ async def until(cluster, condition, what):
     await asyncio.to_thread(cluster.wait_until, condition, what, PATIENCE_S)
 
 
+def test_the_status_names_full_disks():
+    full = GetStatusResponse(node_id="n1", disk_full=True, out_of_space=True)
+    assert "the disk of n1 is full" in own_problem(full)
+    assert "too many disks are full" in who_writes([full])
+
+
+@pytest.mark.long
 async def test_one_full_disk_stops_nothing_and_three_expire_nothing(capsys):
     if why := small_disk_missing():
         pytest.skip(why)

@@ -63,6 +63,7 @@ async def test_a_machine_is_replaced_under_load(gaia_cluster: MakeCluster) -> No
     assert [member.voter for member in status.peers] == [True] * 3
 
 
+@pytest.mark.long
 async def test_a_cluster_grows_to_five_and_survives_two_deaths(gaia_cluster: MakeCluster) -> None:
     cluster = await asyncio.to_thread(gaia_cluster, 3)
     async with cluster.client() as client:

@@ -59,6 +59,7 @@ async def client(cluster: Cluster) -> AsyncIterator[Client]:
         yield client
 
 
+@pytest.mark.long
 async def test_tasks_and_sessions_stay_responsive_at_five_times_the_load(
     cluster: Cluster, client: Client
 ) -> None:

@@ -281,6 +281,7 @@ async def follow(cluster: Cluster, steps: list[Any]) -> None:
         await cluster.aio.assert_equal_logs_and_hashes()
 
 
+@pytest.mark.long
 @pytest.mark.timeout(TIMEOUT_S)
 @pytest.mark.parametrize("repetition", few(range(8), 1))
 def test_metrics_windows_and_history_are_an_oracles_over_failovers(

@@ -8,6 +8,7 @@ from asyncio.subprocess import PIPE
 from itertools import cycle
 from typing import Any
 
+import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client
@@ -67,6 +68,7 @@ async def write_until(done: asyncio.Event, client: Client, answered: list[float]
         answered.append(loop.time() - began_s)
 
 
+@pytest.mark.long
 async def test_a_class_goes_on_while_large_batches_arrive() -> None:
     async with (
         InjuredCluster(3, settings=PATIENT, environment=ELECTIONS) as cluster,

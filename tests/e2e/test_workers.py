@@ -55,6 +55,7 @@ async def ended(process: Process, *, complaints: bool = False) -> str:
     return output.decode()
 
 
+@pytest.mark.long
 async def test_worker_processes_complete_each_task_once_while_leaders_are_killed(
     gaia_cluster: MakeCluster,
 ) -> None:
@@ -251,7 +252,9 @@ async def test_a_frozen_worker_that_stops_leaves_its_successor_alone(gaia_cluste
 
 async def test_a_script_without_asyncio(cluster3: Cluster) -> None:
     """Covers tasks, a worker that gets SIGTERM, lists, metrics, alerts, errors and threads."""
-    async with program("blocking_script.py", ",".join(cluster3.addresses)) as script:
+    async with program(
+        "blocking_script.py", ",".join(cluster3.addresses), may_fork=False
+    ) as script:
         printed = await ended(script)
     assert printed.splitlines() == [
         f"results {list(range(0, 40, 2))}",
