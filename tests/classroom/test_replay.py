@@ -1,8 +1,9 @@
-"""Replays on three real peers: every metric is counted, and alerts are the same at any speed."""
+"""Replays on real peers: every metric is counted, and alerts are the same at any speed."""
 
 from __future__ import annotations
 
 import json
+import os
 import time
 from pathlib import Path
 from typing import Any
@@ -21,6 +22,7 @@ needs_sample = pytest.mark.skipif(
     not SAMPLE.exists(), reason="the recorded log of real students is not on this machine"
 )
 BEGIN_MS = 1_600_000_000_000
+ROWS = 2_000 if os.environ.get("GAIA_LONG") else 600
 
 
 @pytest.fixture
@@ -56,9 +58,9 @@ async def alerts_of(cluster: Cluster, timeline_id: str) -> list[tuple[object, ..
 
 
 def test_a_log_is_counted_to_the_last_metric(
-    cluster3: Cluster, capsys: pytest.CaptureFixture[str], log: Path
+    cluster: Cluster, capsys: pytest.CaptureFixture[str], log: Path
 ) -> None:
-    report = replay(capsys, cluster3, str(log), "--format", "csv", "--speed", "0")
+    report = replay(capsys, cluster, str(log), "--format", "csv", "--speed", "0")
     assert report["reconciled"] is True
     assert (report["rowsRead"], report["students"]) == (25, 2)
     assert report["rowsSkipped"] == {"value is no number": 1}
@@ -68,36 +70,36 @@ def test_a_log_is_counted_to_the_last_metric(
 
 
 async def test_the_speed_changes_no_alert(
-    cluster3: Cluster, capsys: pytest.CaptureFixture[str], log: Path
+    cluster: Cluster, capsys: pytest.CaptureFixture[str], log: Path
 ) -> None:
     import asyncio
 
     reports = [
         await asyncio.to_thread(
-            replay, capsys, cluster3, str(log), "--format", "csv", "--speed", speed
+            replay, capsys, cluster, str(log), "--format", "csv", "--speed", speed
         )
         for speed in ("0", "50")
     ]
-    first, second = [await alerts_of(cluster3, report["timelineId"]) for report in reports]
+    first, second = [await alerts_of(cluster, report["timelineId"]) for report in reports]
     assert first == second
     assert len(first) == 2
     assert reports[0]["counts"]["calls"] < reports[1]["counts"]["calls"]
 
 
-def test_replays_that_start_in_one_millisecond_stay_apart(cluster3, capsys, log, monkeypatch):
+def test_replays_that_start_in_one_millisecond_stay_apart(cluster, capsys, log, monkeypatch):
     now_ns = time.time_ns()
     monkeypatch.setattr(time, "time_ns", lambda: now_ns)
     first, second = (
-        replay(capsys, cluster3, str(log), "--format", "csv", "--speed", "0") for _ in range(2)
+        replay(capsys, cluster, str(log), "--format", "csv", "--speed", "0") for _ in range(2)
     )
     assert first["timelineId"] != second["timelineId"]
     assert first["counts"]["accepted"] == second["counts"]["accepted"] == 24
 
 
 def test_the_summary_is_for_people_too(
-    cluster3: Cluster, capsys: pytest.CaptureFixture[str], log: Path
+    cluster: Cluster, capsys: pytest.CaptureFixture[str], log: Path
 ) -> None:
-    cluster = ",".join(cluster3.addresses)
+    cluster = ",".join(cluster.addresses)
     code = main(["replay", str(log), "--format", "csv", "--speed", "0", "--cluster", cluster])
     printed, notes = capsys.readouterr()
     assert code == 0
@@ -107,11 +109,11 @@ def test_the_summary_is_for_people_too(
 
 
 @needs_sample
-def test_real_students_are_replayed(cluster3: Cluster, capsys: pytest.CaptureFixture[str]) -> None:
+def test_real_students_are_replayed(cluster: Cluster, capsys: pytest.CaptureFixture[str]) -> None:
     report = replay(
-        capsys, cluster3, str(SAMPLE), "--format", "cognitive-tutor", "--speed", "0",
-        "--limit", "2000",
+        capsys, cluster, str(SAMPLE), "--format", "cognitive-tutor", "--speed", "0",
+        "--limit", str(ROWS),
     )  # fmt: skip
-    assert report["rowsRead"] == 2_000
-    assert report["counts"]["sent"] == report["counts"]["accepted"] > 4_000
+    assert report["rowsRead"] == ROWS
+    assert report["counts"]["sent"] == report["counts"]["accepted"] > 2 * ROWS
     assert report["alertsByPattern"]

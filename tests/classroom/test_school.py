@@ -31,11 +31,6 @@ def wrong(report: ClassReport) -> list[tuple[str, str, str]]:
     return [(row.what, row.expected, row.found) for row in report.rows if not row.ok]
 
 
-@pytest.fixture
-def cluster(request):
-    return request.getfixturevalue("cluster3" if os.environ.get("GAIA_LONG") else "cluster1")
-
-
 def test_classes_that_start_in_one_millisecond_have_different_ids(monkeypatch):
     monkeypatch.setattr("time.time_ns", lambda: 10**18)
     assert School([], SMALL).run_id != School([], SMALL).run_id
@@ -50,7 +45,7 @@ async def test_a_class_of_many_minutes_is_audited_by_its_last_window(cluster: Cl
 
 
 async def test_a_secure_class_reconciles_with_a_credential_for_each_member() -> None:
-    async with Cluster(3, secure=True) as cluster:
+    async with Cluster(3 if os.environ.get("GAIA_LONG") else 1, secure=True) as cluster:
         school = School(cluster.addresses, SMALL, operator=cluster.credentials)
         report = await school.run(cluster.aio.heal)
         assert wrong(report) == []
