@@ -183,8 +183,11 @@ def unread_responses():
 @pytest.mark.parametrize(
     "flood",
     [
-        *(pings, settings, resets, open_calls, swelling_headers),
-        *(unfinished_requests, swelling_requests, unread_responses),
+        *(pings, open_calls, unfinished_requests, swelling_requests),
+        *(
+            pytest.param(each, marks=pytest.mark.long)
+            for each in (settings, resets, swelling_headers, unread_responses)
+        ),
     ],
 )
 async def test_a_flood_of_eight_connections_costs_neither_leadership_nor_memory(

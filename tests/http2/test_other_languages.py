@@ -68,7 +68,9 @@ def java(tmp_path):
     return ["java", *SHORT_RUN, "-cp", paths, "Interop"]
 
 
-@pytest.mark.parametrize("language", ["node", "go", "java"])
+@pytest.mark.parametrize(
+    "language", ["node", *(pytest.param(each, marks=pytest.mark.long) for each in ("go", "java"))]
+)
 async def test_a_client_in_another_language_passes_all_cases(
     language, authority, tmp_path, request
 ):
