@@ -404,5 +404,5 @@ def test_snapshots_hold_all_that_skips_and_restores_change(make, seed):
     draw = random.Random(seed)
     entries = with_outages(make(seed, 200).entries, draw)
     assert check_frozen(entries, 20, lambda: draw.randint(0, 6)) > 0
-    for begin_at in draw.sample(range(20, len(entries)), 3):
+    for begin_at in few(draw.sample(range(20, len(entries)), 3), 1):
         check_restored(entries, begin_at)

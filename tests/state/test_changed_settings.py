@@ -18,6 +18,7 @@ from tests.state.answers.quiz import CORRECT, WRONG, Quiz
 from tests.state.locks.lock_log import held
 from tests.state.metrics.lessons import ROOM
 from tests.state.snapshot_checks import check_equal, restored, timers, whole
+from tests.support.quick_run import few
 
 STUDENTS = ("ana", "ben", "cem", "dua")
 FINISHED = (
@@ -153,7 +154,9 @@ def test_the_school_has_records_of_every_state(school):
 @pytest.mark.parametrize("name", BY_NAME)
 def test_a_change_takes_no_work_away_and_a_restarted_peer_goes_on_alike(school, name):
     """The restarted peer has nothing from the old value, such as a timer or a cached limit."""
-    for value in bounds(name):
+    default = format_setting(BY_NAME[name], DEFAULTS[name])
+    # CI takes the lower bound, which could take work away, unless that is no change.
+    for value in few(sorted(bounds(name), key=default.__eq__), 1):
         log = school()
         before = unfinished_work(log)
         change_setting(log, name, value)
@@ -163,7 +166,7 @@ def test_a_change_takes_no_work_away_and_a_restarted_peer_goes_on_alike(school, 
         assert log.complete(log.running).task.state == task_pb2.TASK_STATE_COMPLETED
         log.do(release_lock=held(log.lock))
         carry_on(log)
-        change_setting(log, name, format_setting(BY_NAME[name], DEFAULTS[name]))
+        change_setting(log, name, default)
         log.advance(5_000)
         for entry in log.entries:
             twin.apply(twin.applied_index + 1, *entry)

@@ -52,7 +52,7 @@ def differing_snapshots(seed: int):
             yield encoder.index
 
 
-@pytest.mark.parametrize("seed", few(range(30), 2))
+@pytest.mark.parametrize("seed", few(range(30), 1))
 def test_no_change_reaches_a_snapshot_that_has_begun(seed):
     assert list(differing_snapshots(seed)) == []
 

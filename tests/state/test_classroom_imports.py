@@ -211,7 +211,7 @@ def test_the_risk_of_a_student_goes_with_the_classroom():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", few(range(4), 2))
+@pytest.mark.parametrize("seed", few(range(4), 1))
 def test_deletions_amid_lessons_leave_a_state_that_snapshots_restore(seed):
     draw = random.Random(seed)
     lesson = Lesson(("alert.retained_events", "100"))

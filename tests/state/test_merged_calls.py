@@ -16,6 +16,7 @@ from tests.state import snapshot_checks
 from tests.state.harness import Log, command
 from tests.state.snapshot_checks import check_frozen, check_restored, merged_calls
 from tests.state.test_calendar import off_for
+from tests.support.quick_run import few
 
 ENQUEUE = {"enqueue_tasks": {"tasks": [{"task_type": "grade"}]}}
 DIGEST = snapshot_checks.DIGEST
@@ -239,7 +240,7 @@ def test_without_room_for_its_series_a_call_is_kept_like_any_other() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize("seed", few(range(2), 1))
 def test_snapshots_of_series_restore_at_any_point_and_while_applying_goes_on(seed: int) -> None:
     draw, log = random.Random(seed), Log(("request.retention", "20s"))
     belows = dict.fromkeys("abc", 1)

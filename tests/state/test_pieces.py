@@ -141,7 +141,7 @@ def test_below_its_feature_level_a_piece_is_refused() -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", few(range(20), 8))
+@pytest.mark.parametrize("seed", few(range(20), 4))
 def test_whatever_happens_each_command_is_applied_once(seed: int) -> None:
     """Leaders change between pieces, callers repeat their requests, and a follower restarts from
     snapshots that hold some pieces."""

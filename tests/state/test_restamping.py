@@ -1,5 +1,6 @@
 """A wrong skip that is taken back leaves the state that right clocks would have left."""
 
+import os
 import random
 from collections import defaultdict
 
@@ -197,7 +198,7 @@ def places_in(entries, draw):
 @pytest.mark.parametrize("make", LOGS)
 @pytest.mark.parametrize("seed", few(range(3), 1))
 def test_a_skip_that_is_taken_back_leaves_what_right_clocks_leave(make, seed):
-    entries = make(seed, 160).entries
+    entries = make(seed, 160 if os.environ.get("GAIA_LONG") else 100).entries
     places = places_in(entries, random.Random(seed))
     right, corrected = (run(with_wrong_clocks(entries, places, ms)) for ms in (0, 100 * DAY))
     assert corrected.calendar.taken_back_ms == 100 * DAY
@@ -217,7 +218,7 @@ def test_a_skip_that_is_taken_back_leaves_what_right_clocks_leave(make, seed):
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("make", LOGS)
-@pytest.mark.parametrize("wrong_ms", [7 * MINUTE + 1, 100 * DAY + 123_456])
+@pytest.mark.parametrize("wrong_ms", few([100 * DAY + 123_456, 7 * MINUTE + 1], 1))
 def test_peers_agree_after_a_correction_also_in_the_middle_of_a_snapshot(make, wrong_ms):
     draw = random.Random(wrong_ms)
     entries = make(wrong_ms, 160).entries

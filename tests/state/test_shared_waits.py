@@ -7,6 +7,7 @@ import pytest
 from gaia_grpc.state.base.grants import ACCEPT_MS, MAX_ATTEMPTS
 from tests.state.locks.lock_log import Locks
 from tests.state.snapshot_checks import check_frozen, check_restored
+from tests.support.quick_run import few
 
 
 class Request:
@@ -183,13 +184,13 @@ def responses_in_random_order(call, draw):
 @pytest.mark.slow
 def test_every_response_names_what_is_held_and_nothing_is_held_without_one(kind):
     seen = set()
-    for seed in range(150):
+    for seed in few(range(150), 50):
         call = kind(Locks())
         responses = responses_in_random_order(call, random.Random(seed))
         call.log.advance(3_000)
         assert set(responses or [0]) == {call.held()}, seed
         seen.add((min(len(responses), 2), bool(call.held())))
-        if seed < 12:
+        if seed in few(range(12), 4):
             check_restored(call.log.entries, 4 + seed % 4)
             check_frozen(call.log.entries, 4, lambda: 1)
     assert seen >= {(0, False), (2, False), (2, True)}

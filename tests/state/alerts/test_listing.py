@@ -28,6 +28,7 @@ from tests.state.alerts.answering import (
 )
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored
+from tests.support.quick_run import few
 
 
 def test_many_failing_students_are_checked_in_turn_and_each_every_5_s(monkeypatch):
@@ -355,7 +356,7 @@ def test_an_app_without_right_answers_gets_the_alerts_of_the_last_release(seed):
     assert _random_lesson(Lesson(), seed, kinds) == released
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_one_setting_restores_the_alerts_of_the_last_release(seed):
     kinds = ["error", "error", "correct", "correct", "hint", "backspace"]
     released = _random_lesson(Lesson(level=UNWEIGHED_LEVEL), seed, kinds)

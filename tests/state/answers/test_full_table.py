@@ -184,7 +184,7 @@ def act(room, source, sets):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", few(range(30), 3))
+@pytest.mark.parametrize("seed", few(range(30), 1))
 def test_no_history_loses_an_unmarked_answer_or_changes_a_result(bound, monkeypatch, seed):
     source, room = random.Random(seed), OwnClass(questions=[NUMBER, TEXT, FREE], level=32)
     sets, evicted, make_room = [room.set], [], Expiry.make_room

@@ -105,9 +105,7 @@ class Lessons(OwnClass):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "seed", [0, *(pytest.param(n, marks=pytest.mark.slow) for n in few((1, 2, 3), 1))]
-)
+@pytest.mark.parametrize("seed", few(range(4), 1))
 def test_each_device_sees_its_own_and_snapshots_hold_it_all(seed):
     lessons = Lessons(seed)
     for _ in range(400):

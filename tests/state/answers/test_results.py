@@ -13,6 +13,7 @@ from gaia_grpc.state.base.commands import RESULTS_LEVEL
 from tests.state.answers.sets import CHOICE, CLOSED, FREE, NUMBER, OPEN, TEXT, OwnClass
 from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.state.snapshots import restored
+from tests.support.quick_run import few
 
 HOUR_MS, DAY_MS = 3_600_000, 86_400_000
 TEXTS_MS, RESULTS_MS = 35 * DAY_MS, 365 * DAY_MS
@@ -299,7 +300,7 @@ def test_a_mark_that_is_taken_back_is_news(room):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_results_equal_those_of_a_cluster_that_keeps_all_texts(seed):
     """Both get the same commands. Only marks need a text, so they come with the hand-in."""
     rooms = [

@@ -23,7 +23,7 @@ from tests.state.answers.quiz import (
 from tests.state.snapshot_checks import check_frozen, check_restored
 
 LONG = os.environ.get("GAIA_LONG")
-pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", range(40 if LONG else 3))]
+pytestmark = [pytest.mark.slow, pytest.mark.parametrize("seed", range(40 if LONG else 1))]
 STUDENTS, QUESTIONS = ("ana", "ben", "cem"), ("q", "r")
 
 

@@ -17,6 +17,7 @@ from tests.state.new_fields import (
 )
 
 
+@pytest.mark.slow
 def test_what_the_last_release_lacks_is_refused_or_has_no_effect_at_its_level():
     found = faults(released_files(), level_of(read_json(HERE / NEWEST / "answers.json")))
     assert not found, "\n".join(f"{name} {fault}" for name, fault in found.items())

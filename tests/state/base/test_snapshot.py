@@ -133,7 +133,7 @@ def test_a_snapshot_is_what_it_was_at_its_index_whatever_is_applied(name: str, s
 def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> None:
     # Every record that one of the commands changes is copied before its turn.
     entries = entries_of(name, seed)
-    for begin_at in spread(range(1, len(entries), max(1, len(entries) // 8)), 2):
+    for begin_at in spread(range(1, len(entries), max(1, len(entries) // 8)), 3):
         assert check_frozen(entries, begin_at, lambda: 0) == 1
 
 
@@ -143,14 +143,14 @@ def test_a_snapshot_may_be_taken_as_late_as_one_likes(name: str, seed: int) -> N
 @pytest.mark.parametrize("seed", few(range(3), 1))
 def test_a_restored_machine_goes_on_as_the_other_does(name: str, seed: int) -> None:
     entries = entries_of(name, seed)
-    for begin_at in spread(range(1, len(entries) + 1, max(1, len(entries) // 9)), 2):
+    for begin_at in spread(range(1, len(entries) + 1, max(1, len(entries) // 9)), 4):
         check_restored(entries, begin_at)
 
 
 @pytest.mark.slow
 @pytest.mark.uncounted
 def test_a_restored_machine_gives_the_same_snapshot_at_each_index() -> None:
-    entries = busy_log(9, 80).entries
+    entries = busy_log(9, 80 if os.environ.get("GAIA_LONG") else 40).entries
     machine = StateMachine()
     for index, (kind, data) in enumerate(entries, start=1):
         machine.apply(index, kind, data)

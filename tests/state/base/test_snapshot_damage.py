@@ -73,7 +73,7 @@ def test_bytes_may_come_in_any_pieces() -> None:
 @pytest.mark.slow
 def test_each_cut_is_noticed() -> None:
     data = small()
-    for length in spread(range(len(data)), 7):
+    for length in spread(range(len(data)), 23):
         decoder = SnapshotDecoder()
         decoder.feed(data[:length])
         with pytest.raises(StorageDamagedError):
@@ -87,7 +87,7 @@ def test_each_flipped_bit_is_noticed() -> None:
     data = small()
     level = snapshot_pb2.SnapshotHeader(feature_level=FEATURE_LEVEL).SerializeToString()
     level_place = data.index(level) + len(level) - 1
-    for place in spread(range(len(data)), 7):
+    for place in spread(range(len(data)), 23):
         bad = bytearray(data)
         bad[place] ^= 1 << place % 8
         with pytest.raises(StorageError) as refusal:

@@ -60,7 +60,7 @@ class SnapshotComparison(QueueComparison):
 
 
 SnapshotComparison.TestCase.settings = settings(
-    max_examples=40 if os.environ.get("GAIA_LONG") else 20,
+    max_examples=40 if os.environ.get("GAIA_LONG") else 10,
     stateful_step_count=40,
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],

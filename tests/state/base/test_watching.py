@@ -84,7 +84,7 @@ def without_heartbeat(records: dict[str, Any]) -> dict[str, Any]:
 @pytest.mark.slow
 @pytest.mark.uncounted
 @pytest.mark.parametrize("kept", [5, 10_000])
-@settings(max_examples=15, deadline=None)
+@settings(max_examples=15 if os.environ.get("GAIA_LONG") else 6, deadline=None)
 @given(seed=st.integers(0, 3), pace_seed=st.integers(0, 1_000))
 def test_a_watch_replayed_is_the_list(kept: int, seed: int, pace_seed: int) -> None:
     """Watchers read now and then, a few records at a time.
@@ -120,7 +120,7 @@ def test_a_watch_replayed_is_the_list(kept: int, seed: int, pace_seed: int) -> N
 
 
 @pytest.mark.slow
-@settings(max_examples=15, deadline=None)
+@settings(max_examples=15 if os.environ.get("GAIA_LONG") else 6, deadline=None)
 @given(seed=st.integers(0, 3), at=st.floats(0.2, 0.9), back=st.integers(0, 40))
 def test_a_watch_goes_on_at_another_peer_that_came_out_of_a_snapshot(
     seed: int, at: float, back: int

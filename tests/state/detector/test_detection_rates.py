@@ -8,6 +8,7 @@ import pytest
 from gaia.alert.v1 import alert_pb2
 
 from tests.state.metrics.lessons import Lesson, Sample
+from tests.support.quick_run import few
 
 pytestmark = pytest.mark.uncounted
 
@@ -74,14 +75,14 @@ def test_every_injected_burst_is_found(weighed: str) -> None:
     draw = random.Random(10)
     lesson = Lesson(("alert.push_budget", "1000"), ("alert.weigh_answers", weighed))
     traces = []
-    for _ in range(TRACES):
+    for _ in few(range(TRACES), 400):
         samples = noisy(draw, lesson.now_ms)
         begin = lesson.now_ms - draw.randint(60_000, 290_000)
         samples += [("error", 1.0, begin + draw.randint(0, 59_999)) for _ in range(5)]
         draw.shuffle(samples)
         traces.append(samples)
     found = alerts_of(traces, lesson)
-    assert len(found) == TRACES
+    assert len(found) == len(traces)
     assert {alert.pattern for alert in found} == {"excessive_errors"}
     urgent = {alert.student_id for alert in found if alert.severity >= HIGH and alert.pushed}
     assert urgent == {

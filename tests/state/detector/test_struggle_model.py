@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 import random
 from array import array
 from collections.abc import Iterable
@@ -100,13 +101,14 @@ def test_sums_that_move_on_equal_those_made_anew() -> None:
     window = StudentWindow()
     known: list[Event] = []
     clock_ms = 400_000
+    compared_share = 0.005 if os.environ.get("GAIA_LONG") else 0.002
     for number in range(20_000):
         clock_ms += draw.choice([0, 0, 1, 20, 50, 100, 4_000 if number % 1_000 == 0 else 50])
         late_ms = draw.choice([0, 0, 0, 30, 2_000, 90_000, -500])
         event = (draw.choice(KINDS), clock_ms - late_ms, draw.choice([0, MICRO, 3 * MICRO]))
         known.append(event)
         window.add(event[0], [event[1]], array("q", [event[2]]), cut_ms=clock_ms - 2 * WINDOW_MS)
-        if draw.random() < 0.005:
+        if draw.random() < compared_share:
             anew = window_of(each for each in known if each[1] > clock_ms - WINDOW_MS)
             assert read(window, clock_ms) == read(anew, clock_ms)
         elif draw.random() < 0.2:

@@ -178,7 +178,7 @@ def pages(lesson: Lesson, ask: dict[str, Any]) -> list[metrics_pb2.HistoryWindow
 
 
 @pytest.mark.slow
-@settings(max_examples=120 if os.environ.get("GAIA_LONG") else 60, deadline=None)
+@settings(max_examples=120 if os.environ.get("GAIA_LONG") else 30, deadline=None)
 @given(st.lists(STEPS, min_size=1, max_size=30))
 def test_windows_and_history_are_what_an_oracle_says(steps: list[Any]) -> None:
     run = Run()

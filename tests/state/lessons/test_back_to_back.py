@@ -51,7 +51,7 @@ def first_lesson(**founding):
     return room
 
 
-@pytest.mark.parametrize("seed", few(range(400), 40))
+@pytest.mark.parametrize("seed", few(range(400), 15))
 def test_whatever_came_before_the_end_those_who_fail_after_it_are_listed(seed):
     random, room = Random(seed), first_lesson()
     gaps_ms = (1_000, 5_000, 20_000, 45_000, 100_000)

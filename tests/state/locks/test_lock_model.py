@@ -248,7 +248,7 @@ class LockComparison(RuleBasedStateMachine):
 
 
 LockComparison.TestCase.settings = settings(
-    max_examples=60 if os.environ.get("GAIA_LONG") else 30,
+    max_examples=60 if os.environ.get("GAIA_LONG") else 15,
     stateful_step_count=40,
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],

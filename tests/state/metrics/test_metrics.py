@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import random
 from array import array
 
 import pytest
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from gaia_grpc.common.batch_times import MAX_TIME_MS
@@ -48,6 +49,7 @@ EVENTS = st.lists(
 
 @pytest.mark.slow
 @pytest.mark.uncounted
+@settings(max_examples=100 if os.environ.get("GAIA_LONG") else 40)
 @given(
     st.lists(st.tuples(EVENTS, st.integers(0, 120_000)), min_size=1, max_size=8),
     st.integers(0, 700_000),
@@ -85,6 +87,7 @@ def test_live_windows_hold_exactly_what_is_young_enough(
 
 
 @pytest.mark.slow
+@settings(max_examples=100 if os.environ.get("GAIA_LONG") else 40)
 @given(st.lists(EVENTS, min_size=1, max_size=6), st.randoms())
 def test_any_order_of_batches_gives_the_same_timeline_window(
     batches: list[list[Sample]], shuffle: random.Random

@@ -209,7 +209,7 @@ class Damage:
 def test_any_flipped_bit_and_any_missing_end_is_refused() -> None:
     snapshot = damaged_log()
     draw = random.Random(1)
-    for _ in few(range(200), 60):
+    for _ in few(range(200), 25):
         place = draw.randrange(len(snapshot))
         broken = bytearray(snapshot)
         broken[place] ^= 1 << draw.randrange(8)

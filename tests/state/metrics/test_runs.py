@@ -13,6 +13,7 @@ from gaia_grpc.state.metrics.writer import WindowWriter
 from tests.state.access.school import APP, with_class
 from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.snapshots import restored, whole_snapshot
+from tests.support.quick_run import few
 
 TYPES = ["keypress", "keypress", "click", "wpm", "scroll"]
 """The detector reads none of them. It sees a run once, so its records may differ."""
@@ -94,7 +95,7 @@ def _lesson(seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", few(range(8), 2))
 def test_results_and_snapshots_equal_those_of_single_batches(seed, writes, monkeypatch):
     together, with_runs = _lesson(seed), len(writes)
     monkeypatch.setattr(runs, "MAX_RUN_BATCHES", 1)

@@ -31,6 +31,7 @@ from tests.support.quick_run import few, spread
 ROOT = Path(__file__).resolve().parents[3]
 TIMEOUT_S = 50
 pytestmark = pytest.mark.uncounted
+MIXED_STEPS, SCENARIO_STEPS = (300, 200) if os.environ.get("GAIA_LONG") else (200, 100)
 LOGS = ["mixed-0", "scenario-0", "mixed-1", "mixed-2", "scenario-1"]
 
 
@@ -38,7 +39,11 @@ LOGS = ["mixed-0", "scenario-0", "mixed-1", "mixed-2", "scenario-1"]
 def log(name: str) -> tuple[Entry, ...]:
     """A log by its name."""
     kind, _, seed = name.partition("-")
-    lesson = mixed_log(int(seed)) if kind == "mixed" else scenario.run(int(seed), steps=200)
+    lesson = (
+        mixed_log(int(seed), MIXED_STEPS)
+        if kind == "mixed"
+        else scenario.run(int(seed), steps=SCENARIO_STEPS)
+    )
     return tuple(lesson.entries)
 
 
@@ -187,7 +192,7 @@ EVENTS = st.tuples(
 
 
 @pytest.mark.slow
-@settings(max_examples=40)
+@settings(max_examples=40 if os.environ.get("GAIA_LONG") else 15)
 @given(st.lists(EVENTS, min_size=2, max_size=25), st.data())
 def test_any_log_any_index_any_pace(
     events: list[tuple[str, str, list[tuple[str, float, int]], int]], data: st.DataObject
@@ -218,6 +223,7 @@ def test_any_log_any_index_any_pace(
 
 
 @pytest.mark.slow
+@pytest.mark.long
 def test_any_hash_seed_gives_the_same_snapshots() -> None:
     printed = []
     for hash_seed in ("0", "4711"):

@@ -10,6 +10,7 @@ from gaia_grpc.state.metrics.sources import IDLE_AFTER_MS
 from gaia_grpc.state.windows.packing import pack_batch
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
+from tests.support.quick_run import few
 
 
 def counted_of(log, sequences, source="laptop", epoch=1, *, spooled=True):
@@ -35,7 +36,7 @@ def forget_sources(log):
     log.do(publish_metrics={})
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", few(range(8), 2))
 def test_each_batch_counts_once_whatever_is_lost_or_held_back(seed):
     pick, log, counted, sent = random.Random(seed), Log(), [], set()
     epoch, last, unanswered = 1, 0, []

@@ -3,6 +3,7 @@
 from gaia_grpc.state.tasks.record import state_name
 from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.state.tasks.metered import PATIENT, MeteredLog
+from tests.support.quick_run import spread
 
 
 def specs(count, first=0, task_type="part", **fields):
@@ -79,6 +80,8 @@ class FlowLog(MeteredLog):
         return " ".join(state_name(at.state) for at in self.ask(list_tasks={}).list_tasks.tasks)
 
     def check_snapshots(self):
-        for index in range(1, len(self.entries), max(len(self.entries) // 10, 1)):
+        places = range(1, len(self.entries), max(len(self.entries) // 10, 1))
+        # From the end, because the first entries only prepare the log.
+        for index in spread(places[::-1], 3):
             check_restored(self.entries, index)
         check_frozen(self.entries, 1, lambda: 1)

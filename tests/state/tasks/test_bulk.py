@@ -11,6 +11,7 @@ from gaia_grpc.state.tasks import bulk
 from gaia_grpc.state.tasks.bulk import MAX_CHANGED, MAX_EXAMINED
 from tests.state.harness import Log
 from tests.state.snapshot_checks import restored, whole
+from tests.support.quick_run import few
 
 
 def request(action, page_token="", **wanted):
@@ -172,7 +173,7 @@ def sums(log, action, *, dry_run=False, **wanted):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", few(range(10), 4))
 def test_a_dry_run_predicts_the_action_and_an_undo_restores_each_task(seed, monkeypatch):
     def picture():
         tasks = map(log.task, ids)

@@ -41,6 +41,7 @@ def run_histories(first):
     return happened
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("part", few(range(50), 1))
 def test_random_histories_keep_the_properties(part):
     happened = run_histories(part * SEEDS_A_TEST)

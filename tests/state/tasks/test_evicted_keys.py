@@ -295,7 +295,7 @@ def end_a_task(log, session, how):
             log.complete(task)
 
 
-@pytest.mark.parametrize("seed", few(range(40), 4))
+@pytest.mark.parametrize("seed", few(range(40), 1))
 def test_a_full_queue_treats_each_key_as_a_queue_with_room_does(seed, monkeypatch):
     """Both begin at level 32, whose finished tasks leave no key, or one that lasts longer."""
     monkeypatch.setattr(evicted_keys, "BUCKETS", 2)

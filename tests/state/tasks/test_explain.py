@@ -10,6 +10,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.state.tasks.pending_index import PendingIndex
 from tests.state.harness import Log
 from tests.state.snapshot_checks import busy_log
+from tests.support.quick_run import few
 
 NOT_PENDING = task_pb2.ASSIGNMENT_OBSTACLE_TASK_NOT_PENDING
 UNHEALTHY = task_pb2.ASSIGNMENT_OBSTACLE_UNHEALTHY
@@ -156,7 +157,7 @@ def test_the_nearest_sessions_come_first_and_the_page_is_bounded() -> None:
 
 @pytest.mark.slow
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", few(range(3), 1))
 def test_what_is_said_is_what_happens(seed: int) -> None:
     """Afterwards each session of a busy log claims: it gets the task exactly if it was eligible."""
     entries = busy_log(seed, steps=120).entries

@@ -9,6 +9,7 @@ from gaia.task.v1 import task_pb2
 from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
+from tests.support.quick_run import few
 
 REASON = "the task has stored the step 'charge', but the function calls 'bill'"
 WAITING = (task_pb2.TASK_STATE_PENDING, task_pb2.TASK_STATE_SCHEDULED)
@@ -162,7 +163,7 @@ def test_at_the_level_of_the_last_release_it_is_a_delay():
     assert (log.task(chat).hold_reason, delay_ms(log, chat)) == ("", 5_000)
 
 
-@pytest.mark.parametrize("seed", range(8))
+@pytest.mark.parametrize("seed", few(range(8), 2))
 def test_exactly_the_waiting_tasks_whose_last_attempt_held_them_are_held(seed):
     pick, log = random.Random(seed), Log()
     ids = [log.enqueue(kind, deadline_ms=pick.choice([0, 90_000])) for kind in "aabbb"]

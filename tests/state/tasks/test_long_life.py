@@ -112,7 +112,7 @@ def test_a_snapshot_that_has_begun_has_the_retries_as_they_were_before_the_attem
     check_unchanged_by(log, "fail_task", **log.held(flow, error="boom"))
 
 
-@pytest.mark.parametrize("seed", few(range(40), 4))
+@pytest.mark.parametrize("seed", few(range(40), 2))
 def test_each_attempt_ends_by_the_present_policy(seed):
     draw, log, own, failures = random.Random(seed), RoundLog(), {}, {}
     policy, setting, claims = None, 3, []
@@ -186,7 +186,7 @@ class Chat:
             self.ends.append((log.machine._context.work_ms, len(self.written)))
 
 
-@pytest.mark.parametrize("seed", few(range(60), 5))
+@pytest.mark.parametrize("seed", few(range(60), 2))
 def test_the_output_of_each_round_stays_for_the_retention(seed):
     draw = random.Random(seed)
     log = RoundLog(("task.retention", "80s"), ("task.claim_timeout", "1d"))
@@ -321,7 +321,7 @@ def test_a_snapshot_that_has_begun_has_the_output_as_it_was_before_the_round_end
 # --- a full queue
 
 
-@pytest.mark.parametrize("seed", few(range(20), 2))
+@pytest.mark.parametrize("seed", few(range(20), 1))
 def test_a_full_queue_drops_the_output_of_ended_rounds_only_to_admit_a_call(seed):
     draw, log = random.Random(seed), RoundLog(SMALL)
     log.enqueue("import", payload=bytes(11 << 20))

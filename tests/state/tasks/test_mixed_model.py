@@ -30,7 +30,8 @@ def test_all_promises_hold_in_histories_that_reach_each_kind_of_eviction():
 
 
 def test_all_promises_hold_in_histories_with_flows():
-    happened = sum((play(seed, FlowHistory) for seed in range(2)), Counter())
+    # The seed 1 alone reaches all of these.
+    happened = sum((play(seed, FlowHistory) for seed in few((1, 0), 1)), Counter())
     assert set(happened) >= {"blocked", "nested", "payload", "completed"}
     assert set(happened) >= {"skipped", "waited", "revived"}
 

@@ -394,7 +394,7 @@ def counted_by_scan(log, student_id, monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", few(range(30), 3))
+@pytest.mark.parametrize("seed", few(range(30), 1))
 def test_the_index_agrees_with_a_scan_in_random_histories(seed, monkeypatch):
     monkeypatch.setattr("gaia_grpc.state.base.sorted_keys.BLOCK_KEYS", 4)
     monkeypatch.setattr(bulk_actions, "MAX_EXAMINED", 3)

@@ -18,7 +18,7 @@ from tests.support.quick_run import few
 @pytest.mark.slow
 @pytest.mark.parametrize("first_seed", few(range(0, 1_000, 20), 1))
 def test_random_mixes_break_no_promise(first_seed):
-    for seed in range(first_seed, first_seed + 20):
+    for seed in few(range(first_seed, first_seed + 20), 8):
         mix = Mix(seed, FEATURE_LEVEL)
         assert mix.run() == {}, seed
         if seed % 10 == 1:
@@ -29,7 +29,7 @@ def test_random_mixes_break_no_promise(first_seed):
 @pytest.mark.slow
 @pytest.mark.parametrize("first_seed", few(range(0, 400, 16), 1))
 def test_flows_that_live_for_ever_by_rounds_break_no_promise(first_seed, monkeypatch):
-    for seed in range(first_seed, first_seed + 16):
+    for seed in few(range(first_seed, first_seed + 16), 6):
         # Each claim of the model outlasts the real minimum, so no round would be delayed.
         monkeypatch.setattr(rounds, "ROUND_MS", 1_000 if seed % 2 else 5 * TICK_MS // 2)
         assert Mix(seed, FEATURE_LEVEL, has_rounds=True).run() == {}, seed
@@ -45,7 +45,8 @@ def test_flows_that_live_for_ever_by_rounds_break_no_promise(first_seed, monkeyp
     ],
 )
 def test_the_model_finds_the_faults_of_the_earlier_rules(level, broken):
-    assert {name for seed in range(9) for name in Mix(seed, level).run()} == broken
+    seeds = few((6, 8, 0, 1, 2, 3, 4, 5, 7), 2)  # the first two show each fault
+    assert {name for seed in seeds for name in Mix(seed, level).run()} == broken
 
 
 @pytest.fixture

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import random
 from array import array
 from decimal import Decimal, getcontext
 from fractions import Fraction
 
 import pytest
-from hypothesis import example, given
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from gaia_grpc.state.windows.series import CUT_AT_LEAST, Series
@@ -100,6 +101,7 @@ def test_a_few_late_metrics_go_into_a_long_series() -> None:
 
 
 @pytest.mark.slow
+@settings(max_examples=100 if os.environ.get("GAIA_LONG") else 40)
 @given(BATCHES, st.integers(-10, 3_100))
 def test_cutting_keeps_everything_after_the_cut(batches: list[list[Metric]], cut: int) -> None:
     series = series_of(*batches)
