@@ -24,6 +24,11 @@ from tests.support.served_peer import Serve, ServedPeer, serve_peer
 LOGS = ("twin", "raft", "stream")
 ALL_LOGS_IN_CI = ("test_cluster.py", "test_watches.py")
 """Together they write, read, wait for changes and read the status of the log."""
+TWIN_IN_CI = (
+    "test_a_slow_watcher_is_closed_with_its_cursor_and_slows_nobody",
+    "test_a_burst_of_1_000_completions_is_told_whole",
+)
+"""These tests of those files make thousands of changes, and are about the stream to the client."""
 HOUR_MS = 3_600_000
 
 
@@ -33,7 +38,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         only = metafunc.definition.get_closest_marker("twin_only")
         # The services run the same lines over each log, so one of them counts these.
         marks = [pytest.mark.uncounted, pytest.mark.slow]
-        if metafunc.definition.path.name not in ALL_LOGS_IN_CI:
+        test = metafunc.definition
+        if test.path.name not in ALL_LOGS_IN_CI or test.name in TWIN_IN_CI:
             marks.append(pytest.mark.long)
         others = [pytest.param(name, marks=marks) for name in LOGS[1:]]
         metafunc.parametrize("log_name", LOGS[:1] if only else [LOGS[0], *others])

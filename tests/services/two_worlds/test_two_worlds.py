@@ -29,7 +29,12 @@ FIRST_SEED = int(os.environ.get("GAIA_RIGHTS_SEED", "1"))
 MAX_SEEDS = 5
 """Further seeds are tried only for the RPCs that have never succeeded."""
 FURTHER_CALLS = 100
-CALLS = {TEACHER: 50 if os.environ.get("GAIA_LONG") else 25, WORKER: 12, APP: 30, READER: 15}
+"""CI makes them only until one succeeds."""
+CALLS = (
+    {TEACHER: 50, WORKER: 12, APP: 30, READER: 15}
+    if os.environ.get("GAIA_LONG")
+    else {TEACHER: 15, WORKER: 12, APP: 15, READER: 15}
+)
 """For each RPC that the role may call. Every other one is tried once."""
 MAX_PAGES = 6
 ROUNDS_OF_A_STREAM = 30
@@ -126,6 +131,8 @@ async def explore(worlds, seed, only=()):
     requests, outcomes = Requests(draw, records), defaultdict(Counter)
     requests.learn(filter(world.may_change, records))
     for path in calls:
+        if only and outcomes[path]["OK"] and not os.environ.get("GAIA_LONG"):
+            continue
         request, index = requests.draw(METHODS[path]), world.node.machine.applied_index
         outcomes[path][await compare(worlds, path, request)] += 1
         if world.node.machine.applied_index != index:
