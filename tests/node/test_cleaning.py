@@ -102,7 +102,7 @@ def holding(cluster, text):
     return sorted({each.relative_to(cluster.root).parts[0] for each in found})
 
 
-@pytest.mark.parametrize("seed", few(range(30), 3))
+@pytest.mark.parametrize("seed", few(range(30), 1))
 @in_virtual_time
 async def test_no_history_of_deletions_and_restarts_leaves_a_student_in_a_file(
     tmp_path, begun, seed

@@ -32,10 +32,9 @@ class Clock:
         return self.now_ns
 
 
-@pytest.fixture(scope="module", autouse=True)
-def frozen_again() -> Iterator[None]:
-    """These tests unfreeze all objects, and each later collection would have to visit them."""
-    yield
+@pytest.fixture(autouse=True)
+def _small_heap() -> None:
+    """Spares the full collections of a test the objects of the whole test run."""
     gc.collect()
     gc.freeze()
 
@@ -51,7 +50,6 @@ def _collections(clock: Clock) -> Iterator[ShortCollections]:
     collections.install()
     yield collections
     collections.remove()
-    gc.unfreeze()
 
 
 def test_what_a_long_collection_left_is_kept_out_of_later_ones(

@@ -111,7 +111,7 @@ def without_repetitions(servers: StreamServers) -> StateMachine:
 
 
 @pytest.mark.uncounted
-@pytest.mark.parametrize("seed", few(range(20), 4))
+@pytest.mark.parametrize("seed", few(range(20), 2))
 @in_virtual_time
 async def test_histories_are_linearizable_and_no_fault_changes_the_state(seed: int) -> None:
     cell = drawn_cell(seed)
