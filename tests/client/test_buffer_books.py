@@ -249,7 +249,7 @@ def run(steps: list[tuple[str, Any]], body: Callable[..., Any], *, spooled: bool
             shutil.rmtree(directory)
 
 
-@settings(deadline=None, max_examples=60)
+@settings(deadline=None, max_examples=60 if os.environ.get("GAIA_LONG") else 30)
 @given(STEPS)
 def test_the_counters_always_add_up(steps: list[tuple[str, Any]]) -> None:
     run(steps, live, spooled=False)

@@ -6,6 +6,7 @@ The SDK and the client ports have their default settings. They speak nghttp2, wh
 import ast
 import asyncio
 import re
+from functools import cache
 
 import pytest
 
@@ -39,11 +40,14 @@ def freeze():
     asyncio.get_running_loop().now_s += LONG_S
 
 
+@cache
 def sdk_timers():
     """Returns the seconds of the SDK's constants of 5 s or more, by name."""
     timers = []
     for path in sorted((ROOT / "gaia_grpc/client").rglob("*.py")):
         for node in ast.parse(path.read_text()).body:
+            if not isinstance(node, ast.Assign | ast.AnnAssign):
+                continue
             found = re.fullmatch(r"([A-Z_]+_S)(: Final)? = ([\d.]+)", ast.unparse(node))
             if found and float(found[3]) >= 5 and not found[1].endswith("_PER_S"):
                 timers.append((f"{path.stem}.{found[1]}", float(found[3])))

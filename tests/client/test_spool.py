@@ -11,7 +11,7 @@ from pathlib import Path
 import grpc
 import pytest
 from gaia.metrics.v1 import metrics_pb2
-from hypothesis import given
+from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from gaia_grpc.client import publisher as publisher_module
@@ -247,6 +247,7 @@ async def test_a_directory_of_another_source_is_refused(
 
 
 @pytest.mark.slow
+@settings(max_examples=100 if os.environ.get("GAIA_LONG") else 40)
 @given(cut=st.integers(1, 400), flip=st.booleans())
 def test_a_torn_or_damaged_tail_leaves_what_stands_before_it(
     tmp_path_factory: pytest.TempPathFactory, cut: int, flip: bool

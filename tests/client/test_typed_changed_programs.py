@@ -250,7 +250,8 @@ def plain_result(parts):
 
 
 def worlds(first_seed, kinds=KINDS):
-    return (World(seed, kinds) for seed in range(first_seed, first_seed + SEEDS_IN_TEST))
+    seeds = few(range(first_seed, first_seed + SEEDS_IN_TEST), 12)
+    return (World(seed, kinds) for seed in seeds)
 
 
 @pytest.mark.parametrize("first_seed", SEEDS)

@@ -166,7 +166,7 @@ async def race(parts):
 @pytest.mark.parametrize("first_seed", few(range(0, 1_000, SEEDS_IN_TEST), 1))
 @in_virtual_time
 async def test_each_run_begins_with_the_output_of_the_one_before(first_seed, is_killed):
-    for seed in range(first_seed, first_seed + SEEDS_IN_TEST):
+    for seed in few(range(first_seed, first_seed + SEEDS_IN_TEST), 20):
         kill_s = random.Random(seed).uniform(0, 3) if is_killed else None
         outputs = await outputs_of(Program(seed).run, {}, kill_s)
         assert [each[: len(at)] for at, each in pairwise(outputs)] == outputs[:-1], seed

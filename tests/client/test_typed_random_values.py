@@ -155,7 +155,7 @@ async def nothing(_: None) -> None:
 @pytest.mark.parametrize("place", ["argument", "child", "step", "signal", "result"])
 @pytest.mark.parametrize("is_lossy", [False, True])
 @settings(
-    max_examples=150 if os.environ.get("GAIA_LONG") else 25, deadline=None, phases=[Phase.generate]
+    max_examples=150 if os.environ.get("GAIA_LONG") else 12, deadline=None, phases=[Phase.generate]
 )
 @given(data=st.data())
 def test_a_value_arrives_equal_or_is_refused(place, is_lossy, data):

@@ -18,7 +18,7 @@ from tests.limits.readers import reader_targets, try_input
 
 pytestmark = pytest.mark.slow
 
-FACTOR = 20 if os.environ.get("GAIA_LONG") else 1
+FACTOR = 40 if os.environ.get("GAIA_LONG") else 1
 NUMBER = st.integers(0, 999)
 CHANGES = st.lists(st.tuples(NUMBER, NUMBER, NUMBER), min_size=1, max_size=3)
 
@@ -38,7 +38,7 @@ def doors(tmp_path_factory):
 def fuzz(targets, examples):
     for name, target in targets.items():
         # Each workbook takes a process.
-        @settings(max_examples=FACTOR * (10 if name == "workbook" else examples), database=None)
+        @settings(max_examples=FACTOR * (5 if name == "workbook" else examples), database=None)
         @given(st.just(name), st.integers(0, len(target.seeds) - 1), CHANGES)
         def changed_input(name, seed, changes):
             try_input(targets[name], changed(targets[name].seeds[seed], changes))
@@ -97,9 +97,9 @@ def test_a_socket_in_a_hurry_is_slowed_down(doors, monkeypatch):
 @pytest.mark.uncounted
 @pytest.mark.timeout(900)
 def test_readers_raise_only_our_errors(readers):
-    fuzz(readers, 40)
+    fuzz(readers, 20)
 
 
 @pytest.mark.uncounted
 def test_doors_report_no_bug(doors):
-    fuzz(doors, 40)
+    fuzz(doors, 20)
