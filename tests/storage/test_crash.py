@@ -21,6 +21,7 @@ from gaia_grpc.raft.types import NodeId
 from gaia_grpc.storage.directory import DataDirectory
 from tests.storage import syncs
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few, spread
 
 N1 = NodeId("n1")
 STRACE = shutil.which("strace")
@@ -93,6 +94,9 @@ def test_kill_9_amid_writes_keeps_every_acknowledged_one(tmp_path: Path) -> None
 
 
 PROGRAM = ("-c", WRITER, syncs.FOLDER, "40")
+FIRST_SYNCS = (0, 1, 2, 4, 5, 7, 13, 14, 17, 18, 23, 25, 27, 32)
+"""One of each kind: folders, both marks, SQLite's journals, the database, and commits."""
+FURTHER_SYNCS = tuple(each for each in (*range(28), 39, 54) if each not in FIRST_SYNCS)
 run_with_fault = partial(syncs.run_with_fault, PROGRAM)
 
 
@@ -115,7 +119,7 @@ needs_strace = pytest.mark.skipif(
 
 @pytest.mark.slow
 @needs_strace
-@pytest.mark.parametrize("place", [*range(28), 32, 39, 54])
+@pytest.mark.parametrize("place", few([*FIRST_SYNCS, *FURTHER_SYNCS], len(FIRST_SYNCS)))
 def test_b23_a_failed_fsync_ends_the_process_without_an_acknowledgement(
     tmp_path: Path, place: int
 ) -> None:
@@ -134,7 +138,7 @@ def test_b23_a_failed_fsync_ends_the_process_without_an_acknowledgement(
 
 @pytest.mark.slow
 @needs_strace
-@pytest.mark.parametrize("number", [1, 3, 8, 20, 45, 90])
+@pytest.mark.parametrize("number", spread([90, 45, 20, 8, 3, 1], 2))
 def test_a_failed_write_is_never_acknowledged(tmp_path: Path, number: int) -> None:
     path = tmp_path / "n1"
     child = run_with_fault(path, f"pwrite64:error=EIO:when={number}")
@@ -144,7 +148,7 @@ def test_a_failed_write_is_never_acknowledged(tmp_path: Path, number: int) -> No
 
 @pytest.mark.slow
 @needs_strace
-@pytest.mark.parametrize("number", [2, 9, 21, 46, 91])
+@pytest.mark.parametrize("number", spread([2, 9, 21, 46, 91], 2))
 def test_b24_a_full_disk_loses_nothing_and_needs_no_repair(tmp_path: Path, number: int) -> None:
     """From some system call on every write fails; the next start with space works."""
     path = tmp_path / "n1"

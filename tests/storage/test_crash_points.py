@@ -21,6 +21,7 @@ from gaia_grpc.storage.memory_files import Draw
 from tests.storage.recording import Operation, Replay, record, replayed, strace_works
 from tests.storage.scenario import N1, batch, content, entry, entry_id, meta, receive, steps
 from tests.support.memory_log import MemoryLog, MemorySnapshotStore
+from tests.support.quick_run import few
 
 SMALL_BYTES = 500
 LARGE_BYTES = 70_000
@@ -134,7 +135,10 @@ def test_b20_a_crash_at_every_system_call_of_a_process(tmp_path: Path, directory
     assert len(changing) > 150
     expected = states(LARGE_BYTES)
     for cut in changing:
-        for draw in FATES[:3] if cut % 3 else FATES:
+        fates = FATES[:3] if cut % 3 else FATES
+        # CI loses all unsynced data at each call, and takes the other fates in turn.
+        first = 1 + cut % 2
+        for draw in few([fates[0], *fates[first:], *fates[1:first]], 2):
             die(operations, tmp_path / "n1", cut, draw(cut), directory / "copy", expected)
 
 

@@ -189,7 +189,7 @@ def test_b21_flips_in_the_journal_after_a_kill(directory: Path) -> None:
 def test_flips_in_the_journal_after_a_power_loss(directory: Path) -> None:
     """Without the mark only the last commit is in doubt."""
     image = make_image(directory / "n1", clean=False)
-    for position, data in flips(image.files[JOURNAL], 211, ci_step=4):
+    for position, data in flips(image.files[JOURNAL], 211, ci_step=7):
         image.put(directory / "copy", {JOURNAL: data, MARK_NAME: None})
         got = outcome(directory / "copy", image)
         assert got in (None, *image.commits[-2:]), f"acknowledged commits lost at byte {position}"
@@ -205,7 +205,7 @@ def test_journals_cut_short(directory: Path, mark: bool) -> None:
     image = make_image(directory / "n1", clean=False)
     journal = image.files[JOURNAL]
     seen = set()
-    for size in range(0, len(journal) + 1, 997):
+    for size in spread(range(0, len(journal) + 1, 997), 3):
         changed: dict[str, bytes | None] = {JOURNAL: journal[:size]}
         if not mark:
             changed[MARK_NAME] = None

@@ -57,7 +57,8 @@ def test_a_crash_at_every_system_call_of_a_repair(tmp_path, directory, monkeypat
     assert len(operations) - len(first) > 40
     outcomes = set()
     for cut in range(len(first), len(operations) + 1):
-        for fate in few([KILLED, FATES[2], FATES[0], FATES[1], FATES[3]], 3):
+        power_losses = [FATES[2], FATES[0]] if cut % 2 else [FATES[0], FATES[2]]
+        for fate in few([KILLED, *power_losses, FATES[1], FATES[3]], 2):
             replay = replayed(operations, path, cut, lambda replay: None)
             if fate is not KILLED:
                 replay.crash(fate(cut))

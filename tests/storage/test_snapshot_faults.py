@@ -44,6 +44,7 @@ from tests.storage.scenario import (
 )
 from tests.support.memory_log import MemoryLog, MemorySnapshotStore
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 
 JOURNAL = f"{DATABASE_NAME}-wal"
 STATE = HardState(Term(1), N1, Index(9))
@@ -278,7 +279,8 @@ def test_b23_any_failed_operation_of_the_twin_ends_it() -> None:
 
 @pytest.mark.slow
 @pytest.mark.skipif(not strace_works(), reason="strace is not here (or may not trace)")
-@pytest.mark.parametrize("place", range(51))
+# CI leaves out the first 29, which open the log as in test_crash.py.
+@pytest.mark.parametrize("place", few([*range(29, 51), *range(29)], 22))
 @pytest.mark.uncounted
 def test_b23_a_failed_fsync_ends_a_process_that_snapshots(tmp_path: Path, place: int) -> None:
     """The failures hit snapshot files, their directory, and the journal between them."""
