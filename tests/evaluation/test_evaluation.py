@@ -113,6 +113,7 @@ def test_an_app_is_scored_with_the_outcomes_that_the_service_sees() -> None:
     assert alarms.precision.value > 2 * alarms.base_rate
 
 
+@pytest.mark.long
 def test_a_school_gets_its_own_weights_only_if_they_are_better() -> None:
     with pytest.raises(ConfigError, match="39 students"):
         fit_school({"math": school(39, minutes=2)})

@@ -30,6 +30,7 @@ SETTINGS = {
 DEAREST = Says(tokens=(13_000, 2_048))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("engine", few([Cluster, JetStreamCluster], 1))
 async def test_the_provider_bills_at_most_the_cap(engine, stand_in):
     estimate = stand_in.grader("openai").estimate

@@ -57,6 +57,7 @@ def test_a_cluster_starts_on_other_ports_where_one_is_taken(
     assert not answers
 
 
+@pytest.mark.long
 def test_a_cluster_starts_on_other_ports_where_a_peer_of_another_has_one(cluster3, monkeypatch):
     """n1 refuses to found a cluster with that peer, before its own n2 gives up the port."""
     clash = int(cluster3.peer("n2").peer_address.rpartition(":")[2])
