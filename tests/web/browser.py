@@ -42,6 +42,9 @@ QUIET = (
 """Chromium asks its maker's hosts for news otherwise."""
 SHORT_LIVED = "--js-flags=--no-opt --no-maglev --single-threaded --min-semi-space-size=16"
 """A page lives for seconds, in which optimizing compilers cost more than they save."""
+FEWER_PROCESSES = ("--in-process-gpu", "--enable-features=NetworkServiceInProcess2")
+"""Saves the messages between them. The second flag replaces Playwright's own list of features, of
+which the headless shell needs none."""
 NARROW_AND_DARK, WIDE_AND_LIGHT = (390, "dark"), (1440, "light")
 UNWRAPPED_TEXTS = """[...document.querySelectorAll("[data-languages] body *")]
     .flatMap(({ childNodes }) => (childNodes.length > 1 ? [...childNodes] : []))
@@ -81,6 +84,13 @@ WATCH_FOCUS = """addEventListener("DOMContentLoaded", () => {
     const observer = new MutationObserver(() => queueMicrotask(check));
     observer.observe(body, { subtree: true, childList: true, attributes: true });
 })""".replace("LOST_FOCUS", LOST_FOCUS)
+DENY_STORAGE = """{
+    const sites = [location.href, ...location.ancestorOrigins].map((at) => new URL(at).hostname);
+    const get = () => { throw new DOMException("Access is denied", "SecurityError"); };
+    if (new Set(sites).size > 1)
+        for (const name of ["localStorage", "sessionStorage", "indexedDB"])
+            Object.defineProperty(window, name, { get });
+}"""
 
 
 def find_chromium(*, full: bool = False) -> str:
@@ -95,8 +105,11 @@ def find_chromium(*, full: bool = False) -> str:
 async def launch(playwright, *flags, path=None) -> Browser:
     # The headless shell takes its language from this variable, and has none without it.
     variables = {**os.environ, "LC_ALL": "en_US.UTF-8"}
+    path = path or find_chromium()
+    if Path(path).name == SHELL:
+        flags += FEWER_PROCESSES
     return await playwright.chromium.launch(
-        executable_path=path or find_chromium(),
+        executable_path=path,
         args=[*QUIET, "--disable-gpu", SHORT_LIVED, *flags],
         env=variables,
     )
@@ -163,6 +176,17 @@ async def visit(
     assert not lost, lost
     assert visitor.hosts == {"127.0.0.1"}, visitor.hosts
     await context.close()
+
+
+async def block_third_parties(page):
+    """Refuses cookies and storage to the page's frames of other sites.
+
+    The headless shell ignores the flag for that, and its own blocking covers only cookies.
+    """
+    session = await page.context.new_cdp_session(page)
+    await session.send("Network.enable")
+    await session.send("Network.setCookieControls", {"enableThirdPartyCookieRestriction": True})
+    await page.add_init_script(DENY_STORAGE)
 
 
 async def use_sources(page):

@@ -24,7 +24,7 @@ from gaia_grpc.web.doors.passes import Pass, Seal
 from gaia_grpc.web.join.codes import scan_path
 from tests.support.ports import free_port
 from tests.support.quick_run import few
-from tests.web.browser import find_violations, open_browser, visit
+from tests.web.browser import block_third_parties, find_violations, open_browser, visit
 from tests.web.join.room import FREE, NUMBER, ON, TEXT, WICKED, join_in, open_room, pick
 from tests.web.lesson import app_site, until
 
@@ -482,7 +482,7 @@ async def until_forgotten(page, pattern):
     await until(is_forgotten)
 
 
-@pytest.mark.parametrize("same_class", [True, False])
+@pytest.mark.parametrize("same_class", [True, pytest.param(False, marks=pytest.mark.long)])
 async def test_another_name_after_the_lesson_ends_the_last_childs_claim(school, same_class):
     room = await open_room(school.client, [NUMBER])
     async with phone(school) as page:
@@ -531,7 +531,11 @@ async def test_one_child_keeps_her_work_in_each_class_until_she_signs_out(school
         assert [await each.held() for each in (homework, lesson)] == [[], []]
 
 
-@pytest.mark.parametrize("host", ["localhost", "127.0.0.1"], ids=["other site", "same site"])
+@pytest.mark.parametrize(
+    "host",
+    ["localhost", pytest.param("127.0.0.1", marks=pytest.mark.long)],
+    ids=["other site", "same site"],
+)
 async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(school, host):
     """This browser refuses all storage to a frame of another site."""
     room = await open_room(school.client, [NUMBER])
@@ -541,6 +545,7 @@ async def test_a_student_from_an_lms_answers_in_a_frame_also_after_a_reload(scho
     course = f'<iframe src="{school.origin}/join#gaia_pass={given}"></iframe>'
     school.lms_pages["/"] = "text/html", course
     page = await context.new_page()
+    await block_third_parties(page)
     await page.goto(school.lms.replace("localhost", host))
     frame = page.frames[1]
     await hand_in(frame, "92")
@@ -572,7 +577,7 @@ async def test_the_preview_and_the_old_practice_link_send_and_keep_nothing(schoo
         assert (calls, await stored(page)) == ([], "[{},{}]")
 
 
-@pytest.mark.parametrize("language", few(["de", "en", "es"], 2))
+@pytest.mark.parametrize("language", few(["de", "en", "es"], 1))
 async def test_everybody_can_use_each_screen_at_320_px(school, language):
     room = await open_room(school.client, names=["Ben", "Carla", "W" * 60])
     await school.client.joining.take(room.code, room.id, room.students["Carla"], "k" * 16)

@@ -32,7 +32,7 @@ from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import check_access
 from tests.web.signin.lms import MEMBERS, Person, running_lms
-from tests.web.signin.school import first_message, new_browser, open_school, token_in
+from tests.web.signin.school import first_message, light_browser, new_browser, open_school, token_in
 from tests.web.support import open_socket
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
@@ -155,7 +155,7 @@ async def test_from_one_address_to_a_board_with_exactly_the_two_students(school)
     more = {"aide": Person("Ada Aide", "assistant"), "test": Person("Test Student", "test student")}
     add_course(moodle, "5b", boss=Person("Boss", "manager"), **more)
     admin = f"{moodle.origin}/admin?address={await gaia_lms(school, 'add', 'moodle')}"
-    async with new_browser(school, admin) as page:
+    async with light_browser(school, admin) as page:
         frame = page.frame_locator("iframe")
         await expect(page.get_by_text("Pending")).to_be_visible()
         moodle.is_active = True
@@ -238,7 +238,7 @@ async def test_an_activity_in_a_frame_without_cookie_and_storage_alerts_the_boar
 
 async def test_the_pages_of_a_launch_are_accessible_and_name_the_way_to_the_board(school):
     add_course(school.lms, "c2", boss=Person("Boss", "manager"))
-    async with new_browser(school, school.web.origin) as page:
+    async with light_browser(school, school.web.origin) as page:
         await expect(page.get_by_role("heading")).to_have_text("Open it from your course")
         for who, text in ((("t", "choose"), "<i>Halves</i>"), (("boss",), "Open the board")):
             login = urlencode(school.lms.login("c2", *who))
