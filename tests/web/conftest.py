@@ -35,7 +35,7 @@ class Site:
 
 @pytest.fixture(scope="module")
 def peer_count():
-    """A module whose pages show the peers overrides this."""
+    """A test that kills a peer, or whose page is about the peers, starts three of its own."""
     return 3 if os.environ.get("GAIA_LONG") else 1
 
 

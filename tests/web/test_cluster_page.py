@@ -6,6 +6,7 @@ import asyncio
 import re
 
 import pytest
+import pytest_asyncio
 
 pytest.importorskip("playwright.async_api")
 
@@ -16,12 +17,13 @@ from gaia_grpc.client import Client, Fail, Pause, Usage, Worker, current_job, ta
 from gaia_grpc.client._worker._hold import Hold
 from gaia_grpc.client.task_specs import new_task
 from gaia_grpc.errors import FailedPreconditionError
+from gaia_grpc.testing import Cluster, WebProcess
 from tests.support.failed_flow import fail_flow
-from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually
 from tests.support.waiting_flow import start_waiting_flow
 from tests.web.browser import check_access, set_look, use_sources, visit
 from tests.web.conftest import Site
+from tests.web.lesson import until
 
 pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
@@ -95,9 +97,15 @@ CLOSE_EVENTS = """async () => {
 }"""
 
 
-@pytest.fixture(scope="module")
-def peer_count():
-    return 3
+@pytest_asyncio.fixture(loop_scope="module")
+async def site_of_three(site, peer_count):
+    """The same browser with three peers, which in `make long` all tests have."""
+    if peer_count == 3:
+        yield site
+        return
+    async with Cluster(3) as cluster, Client.connect(cluster.addresses) as client:
+        with WebProcess(cluster.addresses) as web:
+            yield Site(cluster, client, web, site.browser)
 
 
 async def fail_tasks(client: Client, task_type: str, *errors: str, error_type: str = "") -> None:
@@ -513,7 +521,8 @@ async def test_a_long_pause_and_a_spent_budget_are_to_look_at(site: Site) -> Non
             assert await page.evaluate(VERDICT_ON_N2, case) == title
 
 
-async def test_a_lost_peer_is_the_first_thing_to_read(site: Site) -> None:
+async def test_a_lost_peer_is_the_first_thing_to_read(site_of_three: Site) -> None:
+    site = site_of_three
     async with visit(site.browser, site.link("/cluster")) as operator:
         page = operator.page
         await expect(page.locator("h1")).to_have_text("All is running")
@@ -564,6 +573,7 @@ async def test_the_last_heartbeat_of_an_idle_worker_advances(site: Site) -> None
     async def beat():
         while True:
             await sessions.heartbeat(session.session_id, incarnation=session.incarnation)
+            await asyncio.sleep(0.05)
 
     async with visit(site.browser, site.link("/cluster/sessions")) as operator:
         heard = operator.page.get_by_role("row", name="idle").locator("time")
@@ -637,9 +647,11 @@ async def test_a_flow_names_a_wait_that_ends_next_year_and_its_held_child(site: 
     [child] = (await tasks.claim(session_id, task_types=["quarterly"])).tasks
     await tasks.release(child, hold_reason="it skips a step")
     await sessions.deregister(session_id)
-    async with asyncio.timeout(PATIENCE_S):  # the hold outlasts its delay while no worker is free
-        while (await tasks.get(child.task_id)).task.state != task_pb2.TASK_STATE_PENDING:
-            pass
+
+    async def is_pending():
+        return (await tasks.get(child.task_id)).task.state == task_pb2.TASK_STATE_PENDING
+
+    await until(is_pending)  # the hold outlasts its delay while no worker is free
     async with visit(site.browser, site.link(f"/cluster/tasks/{flow.task_id}")) as operator:
         # 365 days after the first day of a leap year is its last.
         end = re.compile(r"^Waits for verdict until (\w{3} \d+, \d{4}|Dec 31) \d\d:")

@@ -1,10 +1,11 @@
-"""The JavaScript SDK in Chromium, on another site than `gaia web`, with three secure peers."""
+"""The JavaScript SDK in Chromium, on another site than `gaia web`, with a secure cluster."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import re
+from contextlib import asynccontextmanager
 
 import pytest
 import pytest_asyncio
@@ -19,6 +20,7 @@ from gaia_grpc.testing.proxy import Proxy
 from tests.support.doors import PUBLISH, fetch, open_doors
 from tests.support.pages import FENCED, ROOT
 from tests.support.ports import free_port
+from tests.support.quick_run import few
 from tests.web.browser import open_browser, visit
 from tests.web.lesson import Lesson, app_site, counters, flush, stored, timer_after_a_turn, until
 from tests.web.support import open_socket
@@ -54,15 +56,14 @@ SILENT_DATABASE = "indexedDB.open = () => ({});"
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def school():
-    async with open_browser() as browser, open_doors(secure=True, peers=3) as doors:
+async def school(peer_count):
+    async with open_browser() as browser, open_doors(secure=True, peers=peer_count) as doors:
         with app_site() as site:
             yield browser, doors, site
 
 
-@pytest_asyncio.fixture(loop_scope="module")
-async def lesson(school):
-    browser, doors, site = school
+@asynccontextmanager
+async def open_lesson(browser, doors, site):
     line = Proxy(doors.web.address, free_port())
     await line.listen()
     lesson = Lesson(doors, site, await browser.new_context(), line)
@@ -71,6 +72,23 @@ async def lesson(school):
     await lesson.context.close()
     await line.close()
     assert lesson.errors == []
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def lesson(school):
+    async with open_lesson(*school) as lesson:
+        yield lesson
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def lesson_of_three(school):
+    """The same browser and site, with three peers of its own."""
+    browser, _, site = school
+    async with (
+        open_doors(secure=True, peers=3) as doors,
+        open_lesson(browser, doors, site) as lesson,
+    ):
+        yield lesson
 
 
 async def wait_for_problem(page, problem):
@@ -144,7 +162,10 @@ async def test_a_metric_waits_for_its_turn_until_an_error_help_or_the_end_of_the
 # --- each metric counts once
 
 
-async def test_2000_metrics_count_once_over_lost_answers_six_tabs_and_a_killed_leader(lesson):
+async def test_2000_metrics_count_once_over_lost_answers_six_tabs_and_a_killed_leader(
+    lesson_of_three,
+):
+    lesson = lesson_of_three
     tabs = [await lesson.open(lesson.ana) for _ in range(6)]
     numbers = iter(range(1, 2001))
 
@@ -400,7 +421,7 @@ async def test_a_hash_router_before_the_tag_loses_no_pass_and_finds_its_page(les
         await page.close()
 
 
-@pytest.mark.parametrize("way", ["data-pass", "data-pass-url", 'type="module" data-pass'])
+@pytest.mark.parametrize("way", few(["data-pass-url", 'type="module" data-pass', "data-pass"], 2))
 async def test_gaia_follows_the_tags_of_a_site_that_changes_pages_in_place(lesson, way):
     async def tag(student):
         given = await lesson.get_pass(student)

@@ -15,7 +15,7 @@ from pathlib import Path
 import segno
 from playwright.async_api import async_playwright, expect
 
-from tests.cli.test_up import READY, up
+from tests.cli.test_up import READY, forked_up
 from tests.support.patience import PATIENCE_S
 from tests.web.browser import find_chromium, launch
 from tests.web.join.room import pick
@@ -134,10 +134,10 @@ def main(folder):
     assert [name for _, name in socket.if_nameindex()] == ["lo"], "this is no empty namespace"
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     options = ["--room", "--peers", "1", "--no-grader", "--data-dir", str(folder / "data")]
-    with up(*options) as alone:
+    with forked_up(*options) as alone:
         assert alone.finish() == 1
         assert "this machine is in no network" in alone.text
-    with tablet() as there, up(*options, "--metrics-port", "9000") as running:
+    with tablet() as there, forked_up(*options, "--metrics-port", "9000") as running:
         asyncio.run(hold_lesson(folder, there, running.read_until(READY)))
         found = subprocess.check_output([*there, sys.executable, "-c", OPEN_PORTS], text=True)
         assert found == "[8080]\n", found

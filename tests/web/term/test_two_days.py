@@ -247,7 +247,9 @@ async def check_who_sees(doors):
     return token
 
 
-async def test_a_teacher_reads_yesterdays_summary_and_each_figure_is_what_happened(tmp_path):
+async def test_a_teacher_reads_yesterdays_summary_and_each_figure_is_what_happened(
+    tmp_path, peer_count
+):
     port, provider_port = free_ports(2)
     origin = f"http://127.0.0.1:{port}"
     write_export(tmp_path / "export")
@@ -260,7 +262,7 @@ async def test_a_teacher_reads_yesterdays_summary_and_each_figure_is_what_happen
     with running_provider(provider_port, f"{origin}/signin/done"):
         async with (
             open_browser() as browser,
-            open_doors(secure=True, peers=3, webs=0, program=SHIFTED) as doors,
+            open_doors(secure=True, peers=peer_count, webs=0, program=SHIFTED) as doors,
         ):
             cluster, students = doors.cluster, Students(doors.client)
             importing = await asyncio.create_subprocess_exec(

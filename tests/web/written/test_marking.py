@@ -16,7 +16,7 @@ from playwright.async_api import expect
 
 from gaia_grpc.classroom.papers import write_papers
 from gaia_grpc.client import Client
-from tests.cli.test_up import READY, free_base_port, up
+from tests.cli.test_up import READY, forked_up, free_base_port
 from tests.support.patience import PATIENCE_S
 from tests.support.ports import free_port
 from tests.support.worker_process import graded
@@ -33,7 +33,7 @@ WICKED = "<img src=x onerror=document.title='broken'>"
 async def school(tmp_path_factory):
     port = free_base_port()
     options = ["--peers", "1", "--data-dir", str(tmp_path_factory.mktemp("up"))]
-    with up(*options, "--base-port", str(port), "--web-port", str(free_port())) as running:
+    with forked_up(*options, "--base-port", str(port), "--web-port", str(free_port())) as running:
         async with open_browser() as browser:
             printed = await asyncio.to_thread(running.read_until, READY)
             [(origin, token)] = re.findall(r"^teachers  (\S+)/#(\S+)$", printed, re.M)
