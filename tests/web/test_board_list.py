@@ -103,7 +103,7 @@ async def test_a_request_outlasts_the_note_of_an_earlier_visit(site):
         await expect(asked).to_have_text(["bo"])
 
 
-@pytest.mark.parametrize("action", ["Later", "No need"])
+@pytest.mark.parametrize("action", [pytest.param("Later", marks=pytest.mark.long), "No need"])
 async def test_a_request_outlasts_an_action_that_was_not_sent_yet(site, action):
     classroom = action.replace(" ", "-")
     student = f"{classroom}-1"

@@ -51,6 +51,7 @@ async def test_help_reaches_the_board_and_without_any_quorum_it_is_not_live():
         cluster.network.heal()
 
 
+@pytest.mark.long
 async def test_a_students_page_goes_on_and_without_any_quorum_says_so():
     async with open_browser() as browser, InjuredCluster(3, settings=ON) as cluster:
         leader = await cluster.aio.leader()

@@ -59,8 +59,15 @@ async def test_translated_texts_stay_current_and_names_stay_as_they_are(context,
     assert await page.evaluate(TRANSLATED, module) == expected
 
 
-@pytest.mark.parametrize("lost", ["*.bundle.js", "en.js"])
-@pytest.mark.parametrize(("path", "people"), [("/about", "teachers"), ("/join", "students")])
+@pytest.mark.parametrize(
+    ("path", "people", "lost"),
+    [
+        ("/about", "teachers", "*.bundle.js"),
+        ("/join", "students", "en.js"),
+        pytest.param("/about", "teachers", "en.js", marks=pytest.mark.long),
+        pytest.param("/join", "students", "*.bundle.js", marks=pytest.mark.long),
+    ],
+)
 async def test_a_page_that_cannot_start_names_the_manuals_browsers(context, path, people, lost):
     stated = rf"{people.title()} need at least iOS ([\d.]+), Chrome (\d+) or Firefox (\d+)"
     versions = re.search(stated, MANUAL).groups()

@@ -9,6 +9,7 @@ from pathlib import Path
 from gaia_grpc.client import connect_blocking
 from gaia_grpc.testing import Cluster, WebProcess
 from tests.support.patience import PATIENCE_S
+from tests.support.quick_run import few
 from tests.web.engines.desktop import desktop
 from tests.web.sets.ice import SETTINGS
 
@@ -17,6 +18,7 @@ NAMES = [
     for start in ("Mar", "Car", "Jul", "Luc", "Paul", "Ros", "Sab")
     for end in ("ina", "etta", "iano", "ius")
 ]
+PAPERS = few(["iso_a4", "na_letter"], 1)
 PIXELS_PER_POINT = 2
 SCANNER = ["zbarimg", "-q", "--nodbus", "-Sdisable", "-Sqrcode.enable"]
 WORD = r'xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)<'
@@ -29,7 +31,7 @@ def output(*command, **options):
 def print_in_webkit(link, selector, folder):
     script = Path(__file__).with_name("webkit_print.py")
     with desktop("webkit", folder) as variables:
-        output("/usr/bin/python3", "-I", script, link, selector, folder, env=variables)
+        output("/usr/bin/python3", "-I", script, link, selector, folder, *PAPERS, env=variables)
 
 
 def readable_names(image, words):
@@ -79,7 +81,7 @@ def main(folder):
         with WebProcess(cluster.addresses) as web:
             link = f"{web.origin}/links/{classroom_id}#{web.tokens.teacher}"
             print_in_webkit(link, ".cards li", folder)
-    for paper in "iso_a4", "na_letter":
+    for paper in PAPERS:
         check_cards(folder / f"{paper}.pdf")
 
 

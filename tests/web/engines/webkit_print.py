@@ -1,4 +1,4 @@
-"""`webkit_print.py URL SELECTOR FOLDER`: once SELECTOR matches, prints a PDF for each paper size.
+"""`webkit_print.py URL SELECTOR FOLDER PAPER...`: prints a PDF per paper once SELECTOR matches.
 
 WebKit's driver can't print. This runs in Debian's Python, which has the bindings.
 """
@@ -35,7 +35,7 @@ def print_to(view, paper, folder):
     wait_for(job, "finished", job.print_)
 
 
-def main(url, selector, folder):
+def main(url, selector, folder, *papers):
     view = WebKit2.WebView(is_ephemeral=True)
     window = Gtk.Window(default_width=1024, default_height=768, child=view)
     window.show_all()
@@ -44,7 +44,7 @@ def main(url, selector, folder):
     where = WebKit2.UserContentInjectedFrames.TOP_FRAME, WebKit2.UserScriptInjectionTime.END
     scripts.add_script(WebKit2.UserScript(WATCH % selector, *where))
     wait_for(scripts, "script-message-received::ready", lambda: view.load_uri(url))
-    for paper in "iso_a4", "na_letter":
+    for paper in papers:
         print_to(view, paper, folder)
 
 

@@ -33,7 +33,7 @@ async def middle_of(locator):
     return {"x": box["x"] + box["width"] / 2, "y": box["y"] + box["height"] / 2}
 
 
-@pytest.mark.parametrize("pointer", ["mouse", "finger"])
+@pytest.mark.parametrize("pointer", [pytest.param("mouse", marks=pytest.mark.long), "finger"])
 async def test_a_double_tap_on_go_records_no_visit(school, pointer):
     room = await make_room(school.client, pointer, NAMES, [NUMBER])
     await room.record("Ben", "help")

@@ -53,7 +53,14 @@ async def write_number(page, language, number):
     ("language", "text", "thousands", "refusal", "sign"),
     [
         (GERMAN, "Eis schwimmt. {T}", "1.000", "auf zwei Arten", "Komma: 2,5"),
-        (ENGLISH, "question;right;wrong\nIce?;yes;no", "16,000", "in two ways", "Point: 2.5"),
+        pytest.param(
+            ENGLISH,
+            "question;right;wrong\nIce?;yes;no",
+            "16,000",
+            "in two ways",
+            "Point: 2.5",
+            marks=pytest.mark.long,
+        ),
     ],
     ids=["de", "en"],
 )

@@ -34,7 +34,11 @@ async def check_page_and_file(page, term):
     assert rows[0][3:6] == list(map(str, sums))
 
 
-@pytest.mark.parametrize("stays_on", [True, False], ids=["always on", "off between lessons"])
+@pytest.mark.parametrize(
+    "stays_on",
+    [True, pytest.param(False, marks=pytest.mark.long)],
+    ids=["always on", "off between lessons"],
+)
 async def test_every_score_of_a_term_agrees_with_the_hand_ins(stays_on, tmp_path, capsys):
     cluster = past_cluster()
     async with cluster, cluster.client(timeout=PATIENCE_S) as client, open_browser() as browser:

@@ -183,6 +183,7 @@ async def check_results(week):
         assert [row[column] for row in rows] == [each.partition("/")[0] for each in cells]
 
 
+@pytest.mark.long
 async def test_each_page_agrees_with_what_the_students_did_in_a_week():
     clocks = {"program": SHIFTED, "environment_of": {"n1": clock_of(MONDAY)}}
     async with (

@@ -327,6 +327,7 @@ async def delete_amelie(school):
     assert on_disks(cluster, her_id, texts) == set()
 
 
+@pytest.mark.long
 async def test_a_class_goes_on_the_next_day_and_each_figure_agrees_with_its_hand_ins():
     options = {"peers": 3, "webs": 0, "program": SHIFTED, "settings": SETTINGS}
     # A kept connection may be closed just when it is used; a browser then asks again by itself.
