@@ -124,6 +124,13 @@ def test_each_question_gets_one_reply_while_peers_crash_and_workers_stop():
 
 
 @pytest.mark.timeout(900)
+def test_a_fixed_seed_finds_no_fault():
+    plan = json.dumps({"drills": [], "restores": True})
+    assert_occurred(run("--first", "47", "--seeds", "1", "--plan", plan), *EVENTS)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(900)
 def test_fixed_seeds_find_no_fault():
     assert_occurred(run("--first", "46", "--seeds", "2", "--plan", '{"drills": []}'), *EVENTS)
 

@@ -32,7 +32,6 @@ def test_a_lesson_and_its_homework_in_webkit(tmp_path):
 
 
 @pytest.mark.skipif(not shutil.which("geckodriver"), reason="needs geckodriver from conda-forge")
-@pytest.mark.long
 def test_a_lesson_and_its_homework_in_firefox(tmp_path):
     run_isolated("lesson", "firefox", tmp_path, needs=["firefox-esr"])
 
