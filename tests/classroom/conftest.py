@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import os
-
 import pytest
 
 from tests.support.patient_clusters import _shared_clusters
+from tests.support.quick_run import PEER_COUNT
 
 __all__ = ["_shared_clusters"]
 
 
 @pytest.fixture
 def cluster(request):
-    return request.getfixturevalue("cluster3" if os.environ.get("GAIA_LONG") else "cluster1")
+    return request.getfixturevalue(f"cluster{PEER_COUNT}")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections import Counter
 from dataclasses import replace
 from functools import partial
@@ -15,6 +14,7 @@ from gaia_grpc.classroom.school import ClassOptions, ClassReport, School
 from gaia_grpc.cli.demo_report import SECTIONS
 from gaia_grpc.cli.main import main
 from gaia_grpc.testing import Cluster
+from tests.support.quick_run import PEER_COUNT
 
 pytestmark = pytest.mark.e2e
 
@@ -45,7 +45,7 @@ async def test_a_class_of_many_minutes_is_audited_by_its_last_window(cluster: Cl
 
 
 async def test_a_secure_class_reconciles_with_a_credential_for_each_member() -> None:
-    async with Cluster(3 if os.environ.get("GAIA_LONG") else 1, secure=True) as cluster:
+    async with Cluster(PEER_COUNT, secure=True) as cluster:
         school = School(cluster.addresses, SMALL, operator=cluster.credentials)
         report = await school.run(cluster.aio.heal)
         assert wrong(report) == []

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable
 
 import pytest
@@ -13,6 +12,7 @@ from gaia_grpc.testing import Cluster
 from tests.cli.quick_keys import quick_key
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import _shared_clusters
+from tests.support.quick_run import PEER_COUNT
 
 __all__ = ["_shared_clusters"]
 
@@ -22,8 +22,7 @@ Gaia = Callable[..., tuple[int, str, str]]
 @pytest.fixture
 def shared_cluster(request, _shared_clusters) -> Cluster:
     """The cluster of `gaia`: three peers in `make long` and beside `cluster3`, or else one."""
-    needs_three = os.environ.get("GAIA_LONG") or "cluster3" in request.fixturenames
-    return _shared_clusters(3 if needs_three else 1)
+    return _shared_clusters(3 if "cluster3" in request.fixturenames else PEER_COUNT)
 
 
 @pytest.fixture

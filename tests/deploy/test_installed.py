@@ -210,7 +210,6 @@ def test_the_demo_works_on_the_lowest_versions(installed, wheel, uv):
     check_demo(installed, "--secure")
 
 
-@pytest.mark.long
 def test_the_extras_work_on_their_lowest_versions(installed, wheel, uv):
     install_lowest(installed, wheel, uv, EXTRAS_OF_USERS)
     check_up(installed)

@@ -1,6 +1,7 @@
 """Prometheus accepts its files, and the rules fire when docs/reference/prometheus.md says so."""
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -248,13 +249,15 @@ def test_prometheus_accepts_the_configuration(name, tmp_path):
     promtool("check", "config", tmp_path / name)
 
 
-@pytest.mark.parametrize(("takes_hours", "interval"), [(False, "1m"), (True, "10m")])
-def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path, takes_hours, interval):
-    """Evaluating all rules in each minute of a whole day would be most of the time."""
+@pytest.mark.parametrize("takes_hours", [False, True])
+def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path, takes_hours):
+    # Evaluating all rules in each minute of a whole day would be most of the time.
+    step = 10 if takes_hours and not os.environ.get("GAIA_LONG") else 1
     tests = []
     for title, (series, minute, alerts) in CASES.items():
         if (minute > 180) != takes_hours:
             continue
+        assert minute % step == 0, "between two evaluations, no alert would be found"
         firing = [
             {"labels": f'{{alertname="{name}",job="{job}"}}'.replace(',job=""', ""), "value": 1}
             for name, job in (each.split(" ") for each in alerts)
@@ -268,7 +271,7 @@ def test_each_trouble_raises_its_alerts_once_and_no_others(tmp_path, takes_hours
     assert tests
     file = tmp_path / "tests.yml"
     file.write_text(
-        json.dumps({"rule_files": [str(RULES)], "evaluation_interval": interval, "tests": tests})
+        json.dumps({"rule_files": [str(RULES)], "evaluation_interval": f"{step}m", "tests": tests})
     )
     promtool("test", "rules", file)
 

@@ -20,11 +20,11 @@ from gaia_grpc.client import Client
 from gaia_grpc.http2.choice import VARIABLE
 from gaia_grpc.testing import Cluster, _child
 from gaia_grpc.testing.plugin import MakeCluster
-from tests.e2e.support import PEER_COUNT, QUICK
+from tests.e2e.support import QUICK
 from tests.support.forked_commands import start_python
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT, _shared_clusters
-from tests.support.quick_run import SUBJECTS
+from tests.support.quick_run import PEER_COUNT, SUBJECTS
 from tests.support.transports import both_transports, is_mixed, mix_transports
 from tests.support.twin_cluster import Served, TwinCluster
 

@@ -3,24 +3,21 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import sys
 from asyncio.subprocess import PIPE, Process
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import asynccontextmanager, suppress
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from contextlib import asynccontextmanager
 from pathlib import Path
 
 from gaia.session.v1 import session_pb2
 
 from gaia_grpc.client import Client
-from tests.support.command_fork import CLIENT, Fork
+from tests.support.command_fork import Fork, start_fork_async
 from tests.support.forked_commands import server_address
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 
 HERE = Path(__file__).parent
-PEER_COUNT = 3 if os.environ.get("GAIA_LONG") else 1
-"""For tests that are not about peers."""
 QUICK = {**PATIENT, "session.heartbeat_interval": "150ms", "task.retry_base": "100ms"}
 """Settings for `short_cluster`: frequent heartbeats and short waits before retries."""
 SESSIONS_FAIL = {"session.degraded_after": "1s", "session.failed_after": "2s"}
@@ -83,37 +80,20 @@ async def live_session(
             raise error
 
 
-class AsyncFork(Fork):
-    """A fork whose client is a process of asyncio."""
-
-    def send_signal(self, number: int) -> None:
-        if self.returncode is None:
-            with suppress(ProcessLookupError):
-                os.kill(self.pid, number)
-
-
-async def start_fork(address: str, path: Path, arguments: Sequence[str]) -> AsyncFork:
-    code = f"import runpy, warnings; warnings.simplefilter('error'); runpy.run_path({str(path)!r})"
-    reading, writing = os.pipe()
-    with os.fdopen(reading, "rb") as pid:
-        with os.fdopen(writing, "wb"):
-            command = [*CLIENT, address, str(writing), "-c", code, *arguments]
-            client = await asyncio.create_subprocess_exec(
-                *command, stdout=PIPE, stderr=PIPE, pass_fds=[writing]
-            )
-        return AsyncFork(client, int(await asyncio.to_thread(pid.readline)))
-
-
 @asynccontextmanager
 async def program(
     name: str, *arguments: str, may_fork: bool = True
-) -> AsyncIterator[Process | AsyncFork]:
+) -> AsyncIterator[Process | Fork]:
     """Runs a program of this folder; kills it if it still runs after the block.
 
     A fork frees no objects at its exit, so it does not warn of those that were left open.
     """
     if may_fork and (address := server_address()):
-        process = await start_fork(address, HERE / name, arguments)
+        path = str(HERE / name)
+        code = f"import runpy, warnings; warnings.simplefilter('error'); runpy.run_path({path!r})"
+        process = await start_fork_async(
+            address, ["-c", code, *arguments], stdout=PIPE, stderr=PIPE
+        )
     else:
         process = await asyncio.create_subprocess_exec(
             sys.executable, "-W", "error", str(HERE / name), *arguments, stdout=PIPE, stderr=PIPE

@@ -17,7 +17,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.plugin import MakeCluster
-from tests.e2e.support import PEER_COUNT
+from tests.support.quick_run import PEER_COUNT
 
 ERRORS = 5
 

@@ -7,9 +7,9 @@ import pytest
 from gaia_grpc.app import App, Dialog
 from gaia_grpc.client import Fail, Worker, current_job
 from gaia_grpc.testing import Cluster
-from tests.e2e.support import PEER_COUNT
 from tests.e2e.test_conformance import TIMEOUT_S
 from tests.e2e.test_node_package import PATIENT_SESSIONS, add_principal, app, printed, run_tests
+from tests.support.quick_run import PEER_COUNT
 
 __all__ = ["app"]
 

@@ -50,7 +50,7 @@ def line(verdict: Verdict) -> str:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="make mutants")
     parser.add_argument("--only", default="", help="a class (B4, task), or a part of a name")
-    parser.add_argument("--fast", action="store_true", help="only those that `make test` runs")
+    parser.add_argument("--fast", action="store_true", help="only those whose tests are fast")
     parser.add_argument("--jobs", type=int, default=2, help="mutants at a time")
     parser.add_argument(
         "--no-baseline", action="store_true", help="do not run the tests without bugs first"

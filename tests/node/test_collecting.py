@@ -86,7 +86,8 @@ def test_after_a_short_collection_all_goes_on(collections: ShortCollections, clo
     before = gc.get_freeze_count()
     clock.step_ns = LONG_NS - 1
     gc.collect()
-    assert (collections.frozen, gc.get_freeze_count()) == (0, before)
+    assert collections.frozen == 0
+    assert gc.get_freeze_count() <= before  # another thread may free a frozen object
 
 
 async def test_a_table_that_drops_as_much_as_it_adds_leaves_few_young_objects(

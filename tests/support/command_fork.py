@@ -1,5 +1,6 @@
 """Starts a fork of `command_server` as if it were a child. Needs only the standard library."""
 
+import asyncio
 import os
 import signal
 import subprocess
@@ -28,7 +29,9 @@ class Fork:
         self._client.__exit__(*error)
 
     def send_signal(self, number):
-        if self._client.poll() is None:
+        if isinstance(self._client, subprocess.Popen):  # asyncio notes the end by itself
+            self._client.poll()
+        if self._client.returncode is None:
             with suppress(ProcessLookupError):
                 os.kill(self.pid, number)
 
@@ -47,3 +50,13 @@ def start_fork(address, arguments, **options):
             command = [*CLIENT, address, str(writing), *arguments]
             client = subprocess.Popen(command, pass_fds=[writing], **options)
         return Fork(client, int(pid.readline()))
+
+
+async def start_fork_async(address, arguments, **options):
+    """The same for `asyncio.create_subprocess_exec`."""
+    reading, writing = os.pipe()
+    with os.fdopen(reading, "rb") as pid:
+        with os.fdopen(writing, "wb"):
+            command = [*CLIENT, address, str(writing), *arguments]
+            client = await asyncio.create_subprocess_exec(*command, pass_fds=[writing], **options)
+        return Fork(client, int(await asyncio.to_thread(pid.readline)))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
@@ -11,6 +10,7 @@ import pytest_asyncio
 
 from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, WebProcess
+from tests.support.quick_run import PEER_COUNT
 
 pytest.register_assert_rewrite(
     "tests.web.sets.two_lessons.devices", "tests.web.sets.two_lessons.figures"
@@ -36,7 +36,7 @@ class Site:
 @pytest.fixture(scope="module")
 def peer_count():
     """A test that kills a peer, or whose page is about the peers, starts three of its own."""
-    return 3 if os.environ.get("GAIA_LONG") else 1
+    return PEER_COUNT
 
 
 @pytest_asyncio.fixture(scope="module", loop_scope="module")

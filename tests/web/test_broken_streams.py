@@ -16,7 +16,7 @@ from gaia_grpc.testing import Cluster, WebProcess, free_ports
 from gaia_grpc.testing.proxy import Proxy
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST
-from tests.support.quick_run import few, spread
+from tests.support.quick_run import few
 from tests.web.browser import open_browser
 from tests.web.join.room import join_in
 from tests.web.sets.ice import QUESTIONS, SETTINGS, make_room
@@ -102,8 +102,7 @@ class School:
         teachers += [f"/{page}/{room}/{set_id}" for page in ("sets", "projector")]
         teachers += ["/", f"/class/{room}/answers", f"/term/{room}"]
         tables = ("tasks", f"tasks/{self.task}", "limits", "sessions", "settings")
-        operators = ["/cluster", *(f"/cluster/{each}" for each in tables)]
-        return [*spread(teachers, 2), "/join", *spread(operators, 2)]
+        return [*teachers, "/join", "/cluster", *(f"/cluster/{each}" for each in tables)]
 
 
 async def show(context, origin, path, tokens):

@@ -20,7 +20,6 @@ from tests.web.support import web_processes
 pytestmark = pytest.mark.e2e
 
 
-@pytest.mark.long
 async def test_one_of_two_devices_gets_a_name_and_keeps_it_over_a_killed_leader(tmp_path):
     async with open_browser() as browser, Cluster(3, settings=ON) as cluster:
         with web_processes(cluster.addresses, tmp_path, 2) as webs:

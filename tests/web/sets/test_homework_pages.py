@@ -14,7 +14,6 @@ from playwright.async_api import expect
 from gaia_grpc.testing import Cluster, WebProcess
 from gaia_grpc.web.topics.links import is_private
 from tests.support.patience import PATIENCE_S
-from tests.support.quick_run import few
 from tests.web.browser import visit
 from tests.web.lesson import until
 from tests.web.sets.ice import NAMES, QUESTIONS, SETTINGS, make_room
@@ -125,7 +124,6 @@ async def test_a_changed_address_or_key_and_a_new_student_need_new_cards(school)
             await expect(kim.page.locator(".reminder")).to_contain_text("cards no longer work")
 
 
-@pytest.mark.long
 async def test_after_a_restore_at_a_private_address_the_pages_warn_of_both(school, tmp_path):
     room = await make_room(school.client, "restore", ["Ana"])
     await give_homework(room)
@@ -203,7 +201,7 @@ async def test_results_begin_with_the_newest_set_and_leave_running_homework_out(
         assert await page.evaluate("document.documentElement.scrollWidth") <= paper["width"]
 
 
-@pytest.mark.parametrize("path", few(["/sets/{}/{}", "/sets/{}", "/edit/{}/{}"], 1))
+@pytest.mark.parametrize("path", ["/sets/{}", "/sets/{}/{}", "/edit/{}/{}"])
 async def test_opening_a_set_asks_first_if_its_right_answers_were_visible(school, path):
     sets, asked = school.client.sets, []
     room = await make_room(school.client, "seen", ["Ana"], QUESTIONS[2:3])
