@@ -6,8 +6,7 @@
 It needs only the standard library. The first run installs the extra `proto` of pyproject.toml into
 an environment of its own.
 
-The generator is the oldest one that has wheels for every supported Python. The generated code works
-with its version of grpcio and protobuf and with newer ones, so users may install any of these.
+The generated code works with the generator's versions of grpcio and protobuf, and with newer ones.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 GENERATOR = PROJECT["optional-dependencies"]["proto"]
-PINS = (*GENERATOR, "grpcio==1.84.0", "protobuf==7.35.1", "setuptools==84.2.1")
+PINS = (*GENERATOR, "grpcio==1.86.1", "protobuf==7.37.1", "setuptools==84.2.1")
 SERVICE = re.compile(r"^\s*service\s+\w+\s*\{", re.MULTILINE)
 GRPC_OUTPUT = "quiet,generate_concrete_servicer_stubs"
 

@@ -1,12 +1,12 @@
-"""Tells whether this Python was built with optimisations. The Makefile runs this file by itself."""
+"""Tells whether this Python was built with optimisations."""
 
 import platform
 import sys
 import sysconfig
 
 SLOW = (
-    "this Python was built without optimisations; one that has them, such as Debian's, completes "
-    "20 to 34 % more tasks"
+    "this Python was built without optimisations; one that has them, such as conda-forge's, "
+    "completes more tasks"
 )
 
 
@@ -18,7 +18,3 @@ def is_optimised() -> bool:
 
 def describe() -> str:
     return f"Python {platform.python_version()} ({'' if is_optimised() else 'not '}optimised)"
-
-
-if __name__ == "__main__":
-    sys.exit(not is_optimised())

@@ -27,7 +27,7 @@ async def wait(
 ) -> tuple[set[Future], set[Future]]:
     """`asyncio.wait`, for the tasks of a peer.
 
-    From Python 3.14 on, its frame refers to the calling task, which keeps its cancellation.
+    Its frame refers to the calling task, which keeps its cancellation.
     """
     try:
         return await asyncio.wait(futures, timeout=timeout, return_when=return_when)

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from typing import Final
 
-TESTED: Final = ("1.84", "1.85", "1.86")
+TESTED: Final = ("1.86",)
 """Minor versions, each with its bug-fix releases. Add a new one to .ci/constraints.txt too."""
 
 

@@ -5,7 +5,6 @@
     logs.py             turns the logs into metrics, by app and student
     points.py           looks at each student every 20 s: confidence, label and outcome
     fitting.py          fits the weights of the model
-    logistic.py         the regression of T1 and of the grader
     school.py           `make fit`: a school's own weights, from the history of its cluster
     judge.py            `make evaluate`: runs the tests below, compares with targets
     wheel_spinning.py   T1: who will not master a skill

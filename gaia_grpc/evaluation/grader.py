@@ -10,8 +10,9 @@ import random
 from collections.abc import Sequence
 from pathlib import Path
 
+from sklearn.linear_model import LogisticRegression
+
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.evaluation.logistic import ridge_regression
 from gaia_grpc.grading.corpus import Exercise, read_exercises
 from gaia_grpc.grading.embedded import WEIGHTS_FILE, EmbeddedGrader, Weights
 from gaia_grpc.grading.lessons import Tally, draw_class, figures, hold_lessons, proposal_figures
@@ -95,7 +96,7 @@ def _logistic(rows: Sequence[tuple[list[float], bool]]) -> list[float]:
     features, verdicts = zip(*rows, strict=True)
     if len(set(verdicts)) < 2:
         raise ConfigError("a fit needs right and wrong answers in at least two modules")
-    model = ridge_regression(0.1, fit_intercept=False, solver="newton-cholesky")
+    model = LogisticRegression(alpha=0.1, fit_intercept=False, solver="newton-cholesky")
     return [round(float(weight), 3) for weight in model.fit(features, verdicts).coef_[0]]
 
 

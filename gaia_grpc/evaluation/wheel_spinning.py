@@ -13,12 +13,12 @@ from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
+from sklearn.linear_model import LogisticRegression
 from sklearn.model_selection import GroupKFold
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import StandardScaler
 
 from gaia_grpc.evaluation.data import ASSISTMENTS, count, rows
-from gaia_grpc.evaluation.logistic import ridge_regression
 from gaia_grpc.evaluation.scores import Score, score
 from gaia_grpc.state.detector.features import WINDOW_MS, read
 from gaia_grpc.state.windows.packing import MICRO
@@ -125,7 +125,7 @@ def evaluate(folder: Path, after: int) -> Result:
     groups, claims = np.array(students), np.array(rules)
     scores = np.zeros(len(y))
     for train, test in GroupKFold(FOLDS).split(x, y, groups):
-        model = make_pipeline(StandardScaler(), ridge_regression(RIDGE, max_iter=1_000))
+        model = make_pipeline(StandardScaler(), LogisticRegression(alpha=RIDGE, max_iter=1_000))
         scores[test] = model.fit(x[train], y[train]).predict_proba(x[test])[:, 1]
     fires = claims > 0
     return Result(

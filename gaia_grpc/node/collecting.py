@@ -8,7 +8,7 @@ long collection, all objects that remain are therefore left out of later ones (`
 Frozen objects with reference cycles are never freed. So whatever lasts and then ends, such as a
 stream, a connection or a state, must end its own cycles. `tests/support/freezing.py` checks that.
 
-By default Python collects after 700 new objects, fewer than a few calls in flight hold. It would
+By default Python collects after 2,000 new objects, fewer than the calls in flight hold. It would
 visit the objects of each call several times, and find no garbage.
 
 Python subtracts each freed object from its count of new ones. Once a table drops as many records as

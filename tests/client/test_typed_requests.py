@@ -48,7 +48,6 @@ async def test_nothing_passes_a_cancellation_and_each_call_gets_its_own_outcome(
     assert errors == dict.fromkeys(refused, ResourceExhaustedError)
 
 
-@pytest.mark.skipif(not hasattr(asyncio, "eager_task_factory"), reason="needs Python 3.12")
 async def test_a_loop_with_eager_tasks_sends_the_items_of_the_first_call():
     async def start(items):
         started.extend(items)

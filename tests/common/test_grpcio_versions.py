@@ -35,7 +35,7 @@ async def test_an_untested_version_gets_neither_patch(monkeypatch, version):
         assert "add_reader" not in vars(loop)
 
 
-@pytest.mark.parametrize("version", ["1.84.0", "1.86.12"])
+@pytest.mark.parametrize("version", ["1.86.1", "1.86.12"])
 def test_a_tested_version_includes_its_bug_fix_releases(monkeypatch, version):
     monkeypatch.setattr(grpc, "__version__", version)
     assert grpcio_versions.is_tested()
@@ -53,7 +53,7 @@ def test_the_doctor_warns_only_of_an_untested_version(monkeypatch, capsys):
         main(["doctor", "--cluster", f"127.0.0.1:{free_port()}", "--timeout", "0.1", "--json"])
         return [each for each in json.loads(capsys.readouterr().out) if each["subject"] == "grpcio"]
 
-    assert findings("1.84.0") == []
+    assert findings("1.86.1") == []
     [found] = findings(UNTESTED)
     assert (found["well"], found["warning"], UNTESTED in found["text"]) == (True, True, True)
 

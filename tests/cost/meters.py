@@ -70,14 +70,13 @@ class Bytecodes:
             return None
         if (function := self._functions.get(id(code))) is None:
             function = self._functions[id(code)] = _Function(code)
-        frame.f_trace = function.trace  # since Python 3.13, the next line needs this
+        frame.f_trace = function.trace  # the next line needs this
         frame.f_trace_opcodes, frame.f_trace_lines = True, False
         return function.trace
 
     def start(self) -> None:
         for function in self._functions.values():
             function.count = 0
-        sys._getframe().f_trace_opcodes = True  # Python 3.12 needs this before `settrace`
         self._is_on = True
 
     def stop(self) -> dict[str, int]:

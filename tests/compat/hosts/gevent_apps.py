@@ -45,7 +45,7 @@ def plain_handler():
 
 
 def switches_within_tasks():
-    """Since Python 3.14, the current task belongs to the system thread too."""
+    """The current task belongs to the system thread too."""
 
     async def switch(job):
         task = asyncio.current_task()

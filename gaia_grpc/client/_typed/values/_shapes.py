@@ -19,9 +19,9 @@ MAX_NAMED_FIELDS = 5
 _OBJECTS = ("model", "dataclass", "typed-dict")
 _CHILDREN = ("schema", "items_schema", "values_schema", "json_schema", "lax_schema", "steps",
              "choices", "fields", "arguments_schema")  # fmt: skip
-_ALSO_READ_OBJECTS = ("any", "dict", "ordered-dict", "frozendict", "counter", "named-tuple", "call",
+_ALSO_READ_OBJECTS = ("any", "dict", "ordered-dict", "frozendict", "counter", "named-tuple",
                       "function-plain")  # fmt: skip
-"""In a union, these compete with `_OBJECTS`. Older versions of pydantic call a named tuple."""
+"""In a union, these compete with `_OBJECTS`."""
 _READ_BY_CODE = ("function-before", "function-wrap", "generator")
 
 
