@@ -1,7 +1,5 @@
 """`python -m gaia_grpc` is `gaia`."""
 
-from __future__ import annotations
-
 import sys
 
 from gaia_grpc.cli.main import main

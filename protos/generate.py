@@ -9,8 +9,6 @@ an environment of its own.
 The generated code works with the generator's versions of grpcio and protobuf, and with newer ones.
 """
 
-from __future__ import annotations
-
 import argparse
 import fcntl
 import filecmp

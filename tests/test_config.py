@@ -1,7 +1,5 @@
 """The sources of a peer's configuration, and the errors in it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The fixtures of pytest-grpc reach a real peer, as TESTING.md shows."""
 
-from __future__ import annotations
-
 import grpc
 import pytest
 from gaia.session.v1 import session_pb2, session_pb2_grpc

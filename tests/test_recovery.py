@@ -1,7 +1,5 @@
 """Backups are accepted only if all of it fits together, and are restored as another cluster."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

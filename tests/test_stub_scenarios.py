@@ -4,8 +4,6 @@ No test here uses the SDK, so they show what a client in any language gets. test
 variants of each scenario.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """The past computed again with other settings, from the data that the detector used."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.alert.v1 import alert_pb2
 from gaia.metrics.v1 import metrics_pb2

@@ -57,7 +57,7 @@ async def decide(task_id: str, answer: Verdict) -> None:
     """Check here that the signed-in teacher may decide on this essay."""
     try:
         await review.handle(task_id).send(verdict, answer)
-    except (AlreadyExistsError, FailedPreconditionError, NotFoundError):
+    except AlreadyExistsError, FailedPreconditionError, NotFoundError:
         raise HTTPException(409, "This review is no longer open.") from None
 
 

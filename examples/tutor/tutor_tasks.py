@@ -26,7 +26,7 @@ class Exchange(BaseModel):
     outcome: Literal["answered", "stopped", "failed"] = "answered"
 
     @classmethod
-    def of(cls, message: Message, result: str | TaskOutcomeError) -> "Exchange":
+    def of(cls, message: Message, result: str | TaskOutcomeError) -> Exchange:
         if isinstance(result, str):
             return cls(message=message, reply=result)
         is_stopped = isinstance(result, TaskCancelledError)

@@ -1,7 +1,5 @@
 """Cases about alerts: delay, deliveries a second, slow subscribers, and the cost of detection."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Sequence

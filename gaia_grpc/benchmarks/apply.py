@@ -4,8 +4,6 @@ A peer does nothing else while it applies an entry. Each case fills a state mach
 without peers, and reports the CPU time of its longest entry.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import time

@@ -1,7 +1,5 @@
 """A new three-peer cluster with a client, and the cost of one operation on it."""
 
-from __future__ import annotations
-
 import itertools
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable

@@ -5,8 +5,6 @@ where the cores do, which all cells and the client share here. At that rate more
 heartbeats for the same metrics, so the CPU time is also measured with an equal load on each cell.
 """
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 import time

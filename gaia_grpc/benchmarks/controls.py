@@ -1,7 +1,5 @@
 """Cases about streamed output, and about other writes during a bulk cancellation."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

@@ -1,7 +1,5 @@
 """Cases about sessions and replication."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

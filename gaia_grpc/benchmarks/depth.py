@@ -1,7 +1,5 @@
 """Cases about a long queue: duration of a claim, memory, snapshot, and a start from it."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

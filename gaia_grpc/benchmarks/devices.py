@@ -1,7 +1,5 @@
 """Cases of devices that send by themselves, each on a connection of its own."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

@@ -1,7 +1,5 @@
 """Case about a chat: the log entries of a turn, and the cost of a late turn beside an early one."""
 
-from __future__ import annotations
-
 import socket
 import struct
 from collections.abc import AsyncIterator

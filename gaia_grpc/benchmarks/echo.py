@@ -3,8 +3,6 @@
 The module is also the server's program: it prints its port and serves until its stdin closes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable

@@ -1,7 +1,5 @@
 """Cases about the pause in writes when the leader is killed, stopped or paused."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import time

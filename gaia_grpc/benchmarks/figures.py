@@ -1,7 +1,5 @@
 """Results of the cases, and the CPU time and memory of processes."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Simulated devices that never slow down: they wait for no response, and never retry."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Floods a cluster with plain calls, while probes, a worker and a reader use it too."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import time

@@ -4,8 +4,6 @@ Like a generated stub, a call has a deadline and is reset when that passes. Resp
 decoded: a call that gets a message is acknowledged, and one that ends without is refused.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import struct

@@ -1,7 +1,5 @@
 """Cases about metrics as apps send them: single batches, streams, and buffers of the SDK."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import time

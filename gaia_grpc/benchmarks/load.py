@@ -1,7 +1,5 @@
 """Calls a function again and again, and measures each call."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable

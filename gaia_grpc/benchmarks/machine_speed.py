@@ -1,7 +1,5 @@
 """Measures the machine's speed during a case. On shared cores it varies twofold within minutes."""
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 import time

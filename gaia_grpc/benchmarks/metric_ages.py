@@ -1,7 +1,5 @@
 """Measures how old metrics are when they are stored. Their responses may come much later."""
 
-from __future__ import annotations
-
 import time
 from array import array
 from bisect import bisect_left

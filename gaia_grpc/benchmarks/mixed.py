@@ -1,7 +1,5 @@
 """Tasks, metrics and alerts: each alone, then all at the same time, as in a school."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

@@ -4,8 +4,6 @@ Two peers take calls in turn, one with both on and one with both off, so whateve
 does hits both. Each pair has new processes: two equal ones differ by some percent.
 """
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 import uuid

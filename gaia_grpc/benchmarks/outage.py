@@ -1,7 +1,5 @@
 """A client writes at half of its highest rate, and keeps that rate while there is no quorum."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

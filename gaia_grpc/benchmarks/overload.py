@@ -1,7 +1,5 @@
 """Offers up to three times the batches that a cluster can store, at a fixed rate."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

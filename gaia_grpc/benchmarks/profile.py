@@ -1,7 +1,5 @@
 """Samples the busy leader with py-spy and adds up the CPU time of each part of the program."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Cases about tasks: enqueue, claim and complete."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 

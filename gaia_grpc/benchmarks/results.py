@@ -1,7 +1,5 @@
 """The memory that the results of a school's sets take once their answers have expired."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

@@ -1,7 +1,5 @@
 """Lists all cases, runs them and writes the report."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

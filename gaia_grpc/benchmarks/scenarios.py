@@ -1,7 +1,5 @@
 """Five classes of growing size whose apps send at a fixed rate, as `make bench ONLY=load`."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

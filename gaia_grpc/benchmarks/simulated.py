@@ -5,8 +5,6 @@ unless they have errors. It has one call open at a time, which errors hurry. Its
 encoded beforehand. It repeats a call that fails, after the time that the peer names.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Sequence

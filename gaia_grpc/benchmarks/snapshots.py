@@ -1,7 +1,5 @@
 """Case about a snapshot of a large state: writes during it, and a start from it."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from typing import Any

@@ -1,7 +1,5 @@
 """Task cycles at full rate for ten minutes: none may be refused, and memory must stop growing."""
 
-from __future__ import annotations
-
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, resident_bytes
 from gaia_grpc.benchmarks.load import repeat

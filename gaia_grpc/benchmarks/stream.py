@@ -1,7 +1,5 @@
 """Cases about metrics in large calls, and about the teacher's live view."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

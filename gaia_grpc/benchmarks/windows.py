@@ -1,7 +1,5 @@
 """Cases about many students: the cost of a metric, the memory of a full school and term."""
 
-from __future__ import annotations
-
 import time
 
 from gaia.metrics.v1 import metrics_pb2

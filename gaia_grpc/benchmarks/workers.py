@@ -1,7 +1,5 @@
 """Cases about many workers on one queue, about the embedded grader, and about locks."""
 
-from __future__ import annotations
-
 import asyncio
 import tempfile
 import time

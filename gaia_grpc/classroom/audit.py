@@ -1,7 +1,5 @@
 """Reads the data of a finished class from the cluster and compares it with the plan."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A set of questions that a simulated class is working through. The answers are invented."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import secrets

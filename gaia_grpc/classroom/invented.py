@@ -1,7 +1,5 @@
 """The invented school of `gaia demo --web`: three classes, and the export that names them."""
 
-from __future__ import annotations
-
 import csv
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

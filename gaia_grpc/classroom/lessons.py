@@ -6,8 +6,6 @@ and give no right answer from then on. All others make at most two errors in any
 a burst may raise a pattern's alert.
 """
 
-from __future__ import annotations
-
 import random
 from collections import defaultdict
 from collections.abc import Sequence

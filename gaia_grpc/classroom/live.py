@@ -5,8 +5,6 @@ until it is cancelled. Now and then a student gets stuck, asks for help or falls
 that a teacher notes on the board helps.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import time

@@ -1,7 +1,5 @@
 """Progress of a running class, and quantiles for its report."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, field

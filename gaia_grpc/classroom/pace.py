@@ -6,8 +6,6 @@ of a measurement that is not made or not acknowledged yet. At 60 times the speed
 a second takes 30 s of class. That could push the first errors of a burst out of its 60-s window.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

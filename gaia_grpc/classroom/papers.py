@@ -3,8 +3,6 @@
 They show how marking works, not how well: real answers differ much more from each other.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -3,14 +3,11 @@
 Only answers and visits are planned. Alerts, waits and records are what the cluster makes of them.
 """
 
-from __future__ import annotations
-
 import random
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import TypeAlias
 
 from gaia.alert.v1.alert_pb2 import RecordInterventionRequest
 from gaia.classroom.v1.classroom_pb2 import PutClassroomRequest
@@ -30,8 +27,8 @@ detector would learn a student's usual error rate mostly from the minutes of tro
 STUCK_BATCH_S = 40
 KINDS = ("guidance", "guidance", "guidance", "help", "encouragement", "reassign", "technical_help")
 
-Request: TypeAlias = PutClassroomRequest | MetricBatch | RecordInterventionRequest
-Timed: TypeAlias = tuple[int, Request]
+type Request = PutClassroomRequest | MetricBatch | RecordInterventionRequest
+type Timed = tuple[int, Request]
 """Milliseconds since 1970, and what is sent then."""
 
 

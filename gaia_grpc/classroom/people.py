@@ -3,8 +3,6 @@
 In a secure cluster each has a credential of its own, and so no more rights than in a school.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 

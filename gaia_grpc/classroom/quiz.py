@@ -4,8 +4,6 @@ The answers are those of papers.py, so they are invented. The first question was
 begin, and the teacher has marked its first answers. The second one is asked during the lesson.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Callable, Collection, Sequence

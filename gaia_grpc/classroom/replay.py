@@ -6,8 +6,6 @@ and through any failover. Only the waiting is shorter: it is divided by the spee
 the whole class (a night, a weekend) takes one second.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -5,8 +5,6 @@ alerts and heartbeats run at the same time. Then the last answers arrive, and th
 calls go through the SDK, which has to survive failures of peers.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import secrets

@@ -1,7 +1,5 @@
 """Students of a simulated class, each with three apps that publish metrics."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Mapping

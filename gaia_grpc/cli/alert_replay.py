@@ -1,8 +1,6 @@
 """`gaia alerts replay`: past alerts, computed again with other settings."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 from gaia.alert.v1 import alert_pb2
@@ -22,9 +20,7 @@ from gaia_grpc.cli.output import (
     print_table,
 )
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia_grpc.offline.what_if import Difference
+lazy from gaia_grpc.offline.what_if import Difference, differences
 
 MOST_WINDOWS = 1_000_000
 NAMES = ("what", "time", "studentId", "appName", "before", "after")
@@ -54,7 +50,6 @@ def replay_alerts(
     Uses the stored input of the detector, in steps of 5 s. Nothing in the cluster changes.
     Requests for help and alerts for wrong written answers are not part of that input.
     """
-    from gaia_grpc.offline.what_if import differences
 
     pairs = [_parse_setting(change) for change in changes or ()]
     length = parse_duration("--since", since)

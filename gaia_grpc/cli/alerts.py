@@ -1,7 +1,5 @@
 """`gaia alerts`: lists, follows and answers alerts."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator
 from typing import Annotated
 
@@ -322,9 +320,7 @@ def _window_text(window: alert_pb2.InterventionWindow) -> str:
     return f"{window.errors:g} of {window.decisions:g} wrong, {window.confidence:.2f}"
 
 
-async def _with_notes(
-    listener: AlertListener, clock: str
-) -> AsyncGenerator[alert_pb2.AlertEvent, None]:
+async def _with_notes(listener: AlertListener, clock: str) -> AsyncGenerator[alert_pb2.AlertEvent]:
     """Yields the events, and prints notes when the stream begins or loses its connection.
 
     `clock` labels the column of times; it is empty if the output has no columns.

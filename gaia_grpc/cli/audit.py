@@ -1,7 +1,5 @@
 """`gaia audit`: who called what on a secure cluster, from all peers."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from typing import Annotated

@@ -1,7 +1,5 @@
 """`gaia bench`: measures this machine and compares the figures with their targets."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 from typing import Annotated
@@ -11,6 +9,8 @@ import typer
 from gaia_grpc.cli.options import JsonOption, TransportOption, run_async, use_transport
 from gaia_grpc.cli.output import print_table
 from gaia_grpc.cli.secure.credentials import use_none
+lazy from gaia_grpc.benchmarks import interpreter
+lazy from gaia_grpc.benchmarks.run import number, run_benchmarks, verdict, write_report
 
 
 def _tell(name: str) -> None:
@@ -46,8 +46,6 @@ def bench(
 
     Each run starts its own clusters of three peers.
     """
-    from gaia_grpc.benchmarks import interpreter
-    from gaia_grpc.benchmarks.run import number, run_benchmarks, verdict, write_report
 
     use_none()
     use_transport(context, transport)

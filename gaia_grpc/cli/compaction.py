@@ -1,7 +1,5 @@
 """Makes every peer take a snapshot, which erases deleted data from its disk."""
 
-from __future__ import annotations
-
 import time
 
 from gaia.cluster.v1 import cluster_pb2

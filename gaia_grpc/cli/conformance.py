@@ -1,11 +1,9 @@
 """`gaia conformance`: tests programs in any language against faults of the peers."""
 
-from __future__ import annotations
-
 import sys
 import tempfile
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import Annotated, Any
 
 import typer
 
@@ -13,9 +11,8 @@ from gaia_grpc.cli.options import JsonOption, TransportOption, use_transport
 from gaia_grpc.cli.output import print_plain_json, print_table, printable
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia_grpc.testing._conformance._programs import Program
+lazy from gaia_grpc.testing._conformance import _run
+lazy from gaia_grpc.testing._conformance._programs import RULES, SENDER, SUBSCRIBER, WORKER, Program
 
 
 def _command(role: str) -> Any:
@@ -54,8 +51,6 @@ def conformance(
     It starts a cluster of its own, and takes about 3 minutes. docs/apps/conformance.md says what
     each program must do.
     """
-    from gaia_grpc.testing._conformance import _run
-    from gaia_grpc.testing._conformance._programs import SENDER, SUBSCRIBER, WORKER, Program
 
     use_none()
     use_transport(context, transport)
@@ -122,7 +117,6 @@ def _verdict(program: Program) -> str:
 
 
 def _explain(program: Program) -> None:
-    from gaia_grpc.testing._conformance._programs import RULES
 
     lines = [
         f'error: `{program.command}` broke the rule "{rule}": {evidence}. {RULES[rule]}'

@@ -1,12 +1,10 @@
 """`gaia demo`: a simulated class on real peers, and a check of every number at the end."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from contextlib import AsyncExitStack, suppress
 from dataclasses import asdict
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import typer
 
@@ -25,9 +23,10 @@ from gaia_grpc.cli.output import counted, print_peers, print_plain_json
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.cli.web import MISSING_EXTRA, has_extra
 from gaia_grpc.errors import ConfigError, StartupError
-
-if TYPE_CHECKING:
-    from gaia_grpc.testing.cluster import Cluster
+lazy from gaia_grpc.cli.demo_web import hold_class
+lazy from gaia_grpc.cli.live import LiveView
+lazy from gaia_grpc.cli.schools.demo import hold_classes
+lazy from gaia_grpc.testing.cluster import Cluster
 
 KILL_ADVICE = "Try `kill -9` on one of these pids during the lesson: the checks still pass."
 WEB_ADVICE = "See a school in your browser: gaia demo --web, or make demo ARGS=--web"
@@ -83,8 +82,6 @@ def demo(
     if cluster:
         require_cluster(cluster, quiet=json_output)
     if web:
-        from gaia_grpc.cli.demo_web import hold_class
-
         with suppress(KeyboardInterrupt):  # the way to end it
             run_async(hold_class(cluster, seed))
         print("stopped", flush=True)
@@ -104,7 +101,6 @@ def demo(
 
 
 def _run_cells(options: ClassOptions, json_output: bool) -> int:
-    from gaia_grpc.cli.schools.demo import hold_classes
 
     use_none()
     if not json_output:
@@ -123,8 +119,6 @@ def _run_cells(options: ClassOptions, json_output: bool) -> int:
 async def _run_class(
     options: ClassOptions, cluster: str, *, secure: bool, quiet: bool
 ) -> ClassReport:
-    from gaia_grpc.cli.live import LiveView
-    from gaia_grpc.testing.cluster import Cluster
 
     async with AsyncExitStack() as stack:
         started: Cluster | None = None

@@ -1,16 +1,12 @@
 """Prints the checks and timings of `gaia demo` in 80 columns, for a reader who is new to GAIA."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 import typer
 
-if TYPE_CHECKING:
-    from gaia_grpc.classroom.audit import Row
-    from gaia_grpc.classroom.school import ClassReport
+lazy from gaia_grpc.classroom.audit import Row
+lazy from gaia_grpc.classroom.school import ClassReport
 
 WIDTH = 80
 LABEL_WIDTH = 52

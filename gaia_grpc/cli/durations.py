@@ -1,7 +1,5 @@
 """Options that are durations: `--delay 1.5s`."""
 
-from __future__ import annotations
-
 from google.protobuf.duration_pb2 import Duration
 
 from gaia_grpc.common.durations import format_duration, parse_duration_ms

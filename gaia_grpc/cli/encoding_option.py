@@ -1,7 +1,5 @@
 """The option `--encoding` of the commands that read a user's text file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Annotated

@@ -4,8 +4,6 @@ The parser keeps only the last value, so `--type a --type b` would ignore `a`. T
 other options, such as `--cluster` after a shell alias. Repeatable options combine their values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from copy import copy
 from typing import Any

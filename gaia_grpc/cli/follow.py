@@ -1,7 +1,5 @@
 """Prints tasks or sessions and their changes, line by line, also after a lost connection."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any

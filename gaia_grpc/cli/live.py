@@ -1,21 +1,20 @@
 """Shows the class of `gaia demo`: a panel on a terminal, plain lines in a file or pipe."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import sys
 import textwrap
 import time
-from typing import TYPE_CHECKING
+
+lazy from rich.console import Console, Group, RenderableType
+lazy from rich.live import Live
+lazy from rich.panel import Panel
+lazy from rich.table import Table
+lazy from rich.text import Text
 
 from gaia_grpc.cli.demo_report import WIDTH
 from gaia_grpc.cli.output import counted
-
-if TYPE_CHECKING:
-    from rich.console import RenderableType
-
-    from gaia_grpc.classroom.observe import Progress
+lazy from gaia_grpc.classroom.observe import Progress
 
 REFRESH_S = 0.12
 PLAIN_INTERVAL_S = 1.0
@@ -41,8 +40,6 @@ class LiveView:
             await self._run_plain()
 
     async def _run_panel(self) -> None:
-        from rich.console import Console
-        from rich.live import Live
 
         with Live(self._panel(), console=Console(), auto_refresh=False) as live:
             try:
@@ -79,10 +76,6 @@ class LiveView:
         )
 
     def _panel(self) -> RenderableType:
-        from rich.console import Group
-        from rich.panel import Panel
-        from rich.table import Table
-        from rich.text import Text
 
         progress = self._progress
         self._measure_rate()

@@ -4,8 +4,6 @@
 an import or from an LMS that was configured by hand.
 """
 
-from __future__ import annotations
-
 import hashlib
 import secrets
 from typing import Annotated
@@ -31,6 +29,7 @@ from gaia_grpc.cli.secure.secret_output import protect_output
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError, FailedPreconditionError
 from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
+lazy from gaia_grpc.web.config import parse_base
 
 app = typer.Typer(
     help="Connect Moodle, Canvas or another learning management system.",
@@ -76,7 +75,6 @@ def add(
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Print a single-use registration URL for the administrator of an LMS."""
-    from gaia_grpc.web.config import parse_base
 
     base, secret = parse_base("--pages", pages or PAGES), secrets.token_urlsafe(24)
     request = access_pb2.InviteLmsRequest(

@@ -1,7 +1,5 @@
 """Starts, checks and stops the peers of `gaia up`. Each is a child process with `gaia serve`."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import socket

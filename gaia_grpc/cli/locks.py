@@ -1,7 +1,5 @@
 """`gaia locks`: shows locks, and takes them from their holders."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

@@ -4,8 +4,6 @@ This file and its imports load neither gRPC nor the SDK, so that `gaia --help` i
 module imports inside a function only what is slow to load, needs an extra, or fails on Windows.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import io
@@ -53,7 +51,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         sys.stdout.flush()
     except typer.TyperException as error:
         return _print_error(_usage_text(error), error.exit_code)
-    except (KeyboardInterrupt, typer.Abort):
+    except KeyboardInterrupt, typer.Abort:
         return EXIT_INTERRUPTED
     except ExceptionGroup as group:
         return _handle(_first_error(group))

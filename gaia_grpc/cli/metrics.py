@@ -1,7 +1,5 @@
 """`gaia metrics`: current and past metrics of students."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Annotated
 

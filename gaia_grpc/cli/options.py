@@ -1,12 +1,11 @@
 """Options that several commands share, and functions that read their values."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Coroutine, Iterable, Iterator
 from functools import partial
 from pathlib import Path
-from typing import Annotated, Any, TypeVar
+from typing import Annotated, Any
+lazy import asyncio
 
 import typer
 
@@ -14,8 +13,7 @@ from gaia_grpc.common.addresses import LOCAL_PEERS, parse_targets
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.choice import VARIABLE as TRANSPORT
 from gaia_grpc.http2.choice import choose_transport
-
-Result = TypeVar("Result")
+lazy from gaia_grpc.common.event_loop import new_busy_event_loop, new_event_loop
 
 DEFAULT_CLUSTER = LOCAL_PEERS
 
@@ -123,14 +121,11 @@ def parse_pairs(option: str, values: Iterable[str]) -> list[tuple[str, str]]:
     return list(pairs.items())
 
 
-def run_async(main: Coroutine[Any, Any, Result], *, busy: bool = False) -> Result:
+def run_async[Result](main: Coroutine[Any, Any, Result], *, busy: bool = False) -> Result:
     """Runs `main` on a new event loop, that of uvloop if it is installed.
 
     `busy` is for a command that makes thousands of calls a second, all on this loop.
     """
-    import asyncio
-
-    from gaia_grpc.common.event_loop import new_busy_event_loop, new_event_loop
 
     with asyncio.Runner(loop_factory=new_busy_event_loop if busy else new_event_loop) as runner:
         return runner.run(main)

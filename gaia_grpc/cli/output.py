@@ -1,25 +1,21 @@
 """Prints tables for people and JSON for programs."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys
 import textwrap
 import time
 from collections.abc import Callable, Iterable, Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import typer.core
+lazy from google.protobuf import json_format
+lazy from google.protobuf.message import Message
+lazy from google.protobuf.timestamp_pb2 import Timestamp
 
 from gaia_grpc.common.failure_causes import main_line
 from gaia_grpc.common.task_parts import without_marks
-
-if TYPE_CHECKING:
-    from google.protobuf.message import Message
-    from google.protobuf.timestamp_pb2 import Timestamp
-
-    from gaia_grpc.testing.cluster import Cluster
+lazy from gaia_grpc.testing.cluster import Cluster
 
 LAST_COLUMN_WIDTH = 16
 """A last column with line breaks has at least this width."""
@@ -44,7 +40,6 @@ class ListByDefault(typer.core.TyperGroup):
 
 def print_json(message: Message) -> None:
     """Prints a message in protobuf's JSON form, as `gaia call` and grpcurl do."""
-    from google.protobuf import json_format
 
     print(json_format.MessageToJson(message))
 

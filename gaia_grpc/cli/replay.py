@@ -1,7 +1,5 @@
 """`gaia replay`: sends recorded logs of students to a cluster, as their apps would."""
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import secrets
@@ -26,6 +24,7 @@ from gaia_grpc.cli.output import counted, moment_text, print_note, print_plain_j
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.client import AlertListener, Client
 from gaia_grpc.errors import ConfigError, InvalidArgumentError
+lazy from gaia_grpc.testing.cluster import Cluster
 
 REPORT_INTERVAL_S = 1.0
 ALERTS_TIMEOUT_S = 15.0
@@ -109,7 +108,6 @@ class _Outcome:
 
 
 async def _replay(recording: Recording, cluster: str, speed: float, *, quiet: bool) -> _Outcome:
-    from gaia_grpc.testing.cluster import Cluster
 
     async with AsyncExitStack() as stack:
         if cluster:

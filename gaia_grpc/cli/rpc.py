@@ -1,7 +1,5 @@
 """gRPC calls that the SDK does not have, such as those of `gaia call`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

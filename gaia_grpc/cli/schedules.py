@@ -1,7 +1,5 @@
 """`gaia schedules`: tasks that run at intervals or by a cron expression."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

@@ -4,8 +4,6 @@ The others concern a cluster. They ignore GAIA_SCHOOL, so that it never chooses 
 settings are changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextvars import ContextVar
 from functools import wraps

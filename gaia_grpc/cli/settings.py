@@ -1,7 +1,5 @@
 """`gaia settings`: shows and changes the settings that all peers share."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

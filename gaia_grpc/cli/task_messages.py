@@ -1,7 +1,5 @@
 """`gaia tasks signal` and `ask`: values for a running flow."""
 
-from __future__ import annotations
-
 import json
 import re
 import uuid

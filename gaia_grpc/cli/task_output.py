@@ -1,7 +1,5 @@
 """`gaia tasks output`: prints what a handler writes."""
 
-from __future__ import annotations
-
 import re
 import sys
 from typing import Annotated

@@ -1,7 +1,5 @@
 """Reports the unread messages of flows that a requeue from the start discards."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 

@@ -1,11 +1,9 @@
 """`gaia up`: a local cluster in one terminal."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 from queue import Empty, SimpleQueue
-from typing import TYPE_CHECKING, Annotated, Literal
+from typing import Annotated, Literal
 
 import typer
 
@@ -14,11 +12,11 @@ from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.cli.secure.secret_output import protect_output
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:
-    from gaia_grpc.cli.local_cluster import LocalCluster
-    from gaia_grpc.cli.local_web import LocalPages
-    from gaia_grpc.cli.workers.local import LocalGrader
+lazy from gaia_grpc.cli.local_cluster import LocalCluster, last_line, plan_cluster
+lazy from gaia_grpc.cli.local_room import room_host, turn_on_joining
+lazy from gaia_grpc.cli.local_web import LocalPages
+lazy from gaia_grpc.cli.workers.local import LocalGrader
+lazy from gaia_grpc.client.process.signals import on_stop_signals
 
 READY_TIMEOUT_S = 30.0
 WATCH_INTERVAL_S = 0.25
@@ -111,11 +109,6 @@ def up(
     transport: TransportOption = None,
 ) -> int:
     """Run a cluster on this machine until Ctrl-C. Its data stays for the next run."""
-    from gaia_grpc.cli.local_cluster import plan_cluster
-    from gaia_grpc.cli.local_room import room_host, turn_on_joining
-    from gaia_grpc.cli.local_web import LocalPages
-    from gaia_grpc.cli.workers.local import LocalGrader
-    from gaia_grpc.client.process.signals import on_stop_signals
 
     given = settings or []
     named = dict(parse_pairs("--set", given))
@@ -199,7 +192,6 @@ def _watch_peers(
     cluster: LocalCluster, grader: LocalGrader | None, stopping: StopRequest, restart: bool
 ) -> int:
     """Prints which peers end, until stopped. Returns 1 if all of them end by themselves."""
-    from gaia_grpc.cli.local_cluster import last_line
 
     warned = False
     while not stopping.wait(WATCH_INTERVAL_S):

@@ -1,12 +1,10 @@
 """`gaia web`: the pages for teachers and operators, and the doors for apps."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import replace
 from importlib.util import find_spec
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 import structlog
 import typer
@@ -17,9 +15,17 @@ from gaia_grpc.cli.secure.secret_output import print_or_withhold
 from gaia_grpc.common.credentials import find_credentials
 from gaia_grpc.common.logs import configure_logs
 from gaia_grpc.errors import ConfigError, StartupError
-
-if TYPE_CHECKING:
-    from gaia_grpc.web.signin.config import DoorsConfig
+lazy from gaia_grpc.web.access import PASS_KEY, Tokens, derive, load_tokens
+lazy from gaia_grpc.web.config import (
+    OWN_TOKEN,
+    WebConfig,
+    check_listen,
+    link_lines,
+    parse_cells,
+    parse_origins,
+)
+lazy from gaia_grpc.web.server import serve
+lazy from gaia_grpc.web.signin.config import DoorsConfig, load_doors
 
 MISSING_EXTRA = "web pages need more packages: pip install 'gaia-grpc[web]'"
 
@@ -96,15 +102,6 @@ def web(
     room: Room = "",
 ) -> None:
     """Serve the web pages and the HTTP API until Ctrl-C."""
-    from gaia_grpc.web.access import Tokens, load_tokens
-    from gaia_grpc.web.config import (
-        OWN_TOKEN,
-        WebConfig,
-        check_listen,
-        link_lines,
-        parse_cells,
-        parse_origins,
-    )
 
     if bool(tls_cert) != bool(tls_key):
         raise ConfigError("--tls-cert and --tls-key belong together")
@@ -120,7 +117,6 @@ def web(
     )
     if not has_extra():
         raise StartupError(MISSING_EXTRA)
-    from gaia_grpc.web.server import serve
 
     # With a credentials file the cluster is secure, and knows the token of each visitor itself.
     own = find_credentials(None)
@@ -145,7 +141,6 @@ def web(
 
 
 def _doors(file: Path | None, secret_file: Path, *, secure: bool) -> DoorsConfig:
-    from gaia_grpc.web.signin.config import DoorsConfig, load_doors
 
     doors = DoorsConfig() if file is None else load_doors(file, secret_file.parent)
     if doors.signs_in and not secure:
@@ -158,7 +153,6 @@ def _doors(file: Path | None, secret_file: Path, *, secure: bool) -> DoorsConfig
 
 def _pass_key(secret_file: Path, own_token: str) -> str:
     """Returns the key of the passes of a secure cluster, whose pages need no secret file."""
-    from gaia_grpc.web.access import PASS_KEY, derive, load_tokens
 
     try:
         return load_tokens(secret_file).pass_key

@@ -4,18 +4,13 @@ grpcio may crash a child that is forked during such a request. So a fork cancels
 the parent then repeats it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from concurrent.futures import Future
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import grpc
 from gaia.cluster.v1.cluster_pb2 import GetStatusRequest, GetStatusResponse
-
-if TYPE_CHECKING:
-    from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
+lazy from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
 
 
 @dataclass(eq=False)

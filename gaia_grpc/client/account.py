@@ -1,7 +1,5 @@
 """Counters of one buffer. They add up at every moment, from any thread."""
 
-from __future__ import annotations
-
 import logging
 import threading
 from collections.abc import Callable

@@ -6,8 +6,6 @@ After a failure it continues from the cursor at any peer. The sequences come fro
 log, so they mean the same at each peer.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from typing import Self

@@ -1,10 +1,8 @@
 """Buffers, listeners, watches and locks of the blocking SDK."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from types import TracebackType
-from typing import Any, Concatenate, ParamSpec, Self, TypeVar
+from typing import Any, Concatenate, Self
 
 from gaia.alert.v1 import alert_pb2
 from gaia.lock.v1 import lock_pb2
@@ -22,10 +20,6 @@ from gaia_grpc.client.portal import Closing, Facade, Items, Portal, blocking, di
 from gaia_grpc.client.process.home import is_forked
 from gaia_grpc.client.watches import StateWatch
 from gaia_grpc.errors import GaiaError
-
-P = ParamSpec("P")
-Inner = TypeVar("Inner")
-Change = TypeVar("Change", bound="task_pb2.WatchTasksResponse | session_pb2.WatchSessionsResponse")
 
 
 class BlockingBuffer(Closing[MetricsBuffer]):
@@ -104,7 +98,9 @@ async def anext_or_none(listener: AlertListener) -> alert_pb2.AlertEvent | None:
     return await anext(listener, None)
 
 
-class BlockingWatch(Items[Change]):
+class BlockingWatch[Change: task_pb2.WatchTasksResponse | session_pb2.WatchSessionsResponse](
+    Items[Change]
+):
     """See `StateWatch`."""
 
     def __init__(self, portal: Portal, inner: StateWatch[Any, Change]) -> None:
@@ -137,7 +133,7 @@ class BlockingWatch(Items[Change]):
         return self._watch.address
 
 
-def watching(
+def watching[**P, Change: "task_pb2.WatchTasksResponse | session_pb2.WatchSessionsResponse"](
     method: Callable[Concatenate[Any, P], StateWatch[Any, Change]],
 ) -> Callable[Concatenate[Facade[Any], P], BlockingWatch[Change]]:
     """Returns the same watch as an iterator that blocks until each message; close it."""

@@ -11,8 +11,6 @@ are missing, so that each window knows how complete it is. With a spool, batches
 into memory are on disk, and the limit is the spool's size.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time
@@ -144,7 +142,7 @@ class MetricsBuffer:
                 value=value,
                 event_time_ms=now_ms if event_time_ms is None else event_time_ms,
             )
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             check_argument("metric_type", "str", metric_type)
             check_argument("value", "float", value)
             check_argument("event_time_ms", "int", event_time_ms)

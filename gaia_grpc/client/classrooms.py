@@ -1,7 +1,5 @@
 """ClassroomService and LessonService: typed calls."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
 
 from gaia.classroom.v1 import classroom_pb2, student_data_pb2

@@ -1,7 +1,5 @@
 """Clocks for the times of metrics."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 

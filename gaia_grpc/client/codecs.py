@@ -1,20 +1,17 @@
 """Codecs for payloads and results. The cluster stores bytes and never reads them."""
 
-from __future__ import annotations
-
 import json
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from gaia_grpc.client.calls._text import counted
 from gaia_grpc.errors import InvalidArgumentError, UndecodableError
 
-Value = TypeVar("Value")
 _ENCODER = json.JSONEncoder(
     ensure_ascii=False, allow_nan=False, sort_keys=True, separators=(",", ":")
 )
 
 
-class Codec(Protocol[Value]):
+class Codec[Value](Protocol):
     """Converts values to bytes and back. It has no state, so any thread may use it."""
 
     def encode(self, value: Value, /) -> bytes:

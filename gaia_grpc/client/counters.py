@@ -1,7 +1,5 @@
 """Counters of metrics by outcome. They always add up."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, fields
 from typing import Self

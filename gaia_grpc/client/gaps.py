@@ -5,8 +5,6 @@ is bounded: if there are too many notes, each covers twice the time, and in the 
 counts stay exact; only time and type become less precise.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from gaia.metrics.v1 import metrics_pb2

@@ -4,8 +4,6 @@ No lock can stop a process that was paused: it learns only afterwards that its l
 send `lock.token` with each write, and let the store reject a lower token.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import re

@@ -1,7 +1,5 @@
 """MetricsService: typed calls, and the buffers of student apps."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncGenerator, AsyncIterator, Iterable
 from pathlib import Path
@@ -357,7 +355,7 @@ class MetricsApi:
         with_answers: bool = False,
         pause: Seconds = 0.0,
         address: str | None = None,
-    ) -> AsyncGenerator[metrics_pb2.WatchClassroomResponse, None]:
+    ) -> AsyncGenerator[metrics_pb2.WatchClassroomResponse]:
         """Yields windows when they change, and every `interval` seconds; all after a reconnect.
 
         With `with_answers` each window also has its answers over time. With `pause` (at most 5 s)

@@ -4,21 +4,13 @@ A blocking class lists its methods, as in `enqueue = blocking(TasksApi.enqueue)`
 and documentation come from the asyncio class.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from types import TracebackType
-from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar
+from typing import Any, Concatenate, Self
 
 from gaia_grpc.client.process._loop_thread import LoopThread
 from gaia_grpc.client.process.home import is_forked
-
-P = ParamSpec("P")
-R = TypeVar("R")
-Item = TypeVar("Item")
-Inner = TypeVar("Inner")
-Outer = TypeVar("Outer")
 
 PAGE_ITEMS = 256
 """Number of list items to fetch in one call to the loop."""
@@ -31,7 +23,7 @@ class Portal:
         self._thread = LoopThread()
         self.loop = self._thread.loop
 
-    def run(self, coroutine: Coroutine[Any, Any, R]) -> R:
+    def run[R](self, coroutine: Coroutine[Any, Any, R]) -> R:
         """Runs the coroutine on the loop and waits for its result. Ctrl-C cancels it.
 
         Raises:
@@ -41,7 +33,7 @@ class Portal:
         """
         return self._thread.run(coroutine)
 
-    def call(self, function: Callable[[], R]) -> R:
+    def call[R](self, function: Callable[[], R]) -> R:
         """Runs a plain function on the loop, for objects that are bound to it."""
 
         async def there() -> R:
@@ -54,7 +46,7 @@ class Portal:
         self._thread.stop()
 
 
-class Facade(Generic[Inner]):
+class Facade[Inner]:
     """The blocking side of an asyncio object."""
 
     def __init__(self, portal: Portal, inner: Inner) -> None:
@@ -62,7 +54,7 @@ class Facade(Generic[Inner]):
         self._inner = inner
 
 
-class Closing(Facade[Inner], Generic[Inner]):
+class Closing[Inner](Facade[Inner]):
     """A blocking object that the end of `with` closes."""
 
     def close(self) -> None:
@@ -81,7 +73,7 @@ class Closing(Facade[Inner], Generic[Inner]):
             self.close()
 
 
-def blocking(
+def blocking[**P, R](
     method: Callable[Concatenate[Any, P], Coroutine[Any, Any, R]],
 ) -> Callable[Concatenate[Facade[Any], P], R]:
     """Returns the method in a form that blocks until the result is there."""
@@ -93,7 +85,7 @@ def blocking(
     return call
 
 
-def plain(
+def plain[**P, R](
     method: Callable[Concatenate[Any, P], R],
 ) -> Callable[Concatenate[Facade[Any], P], R]:
     """Returns a plain method in a form that runs on the loop."""
@@ -105,7 +97,7 @@ def plain(
     return call
 
 
-def direct(
+def direct[**P, R](
     method: Callable[Concatenate[Any, P], R],
 ) -> Callable[Concatenate[Facade[Any], P], R]:
     """Returns a method that is safe in any thread, so that it need not run on the loop."""
@@ -117,7 +109,7 @@ def direct(
     return call
 
 
-def wrapped(
+def wrapped[**P, Inner, Outer](
     method: Callable[Concatenate[Any, P], Inner], facade: Callable[[Portal, Inner], Outer]
 ) -> Callable[Concatenate[Facade[Any], P], Outer]:
     """Returns the method in a form that turns the asyncio object of its result into `facade`."""
@@ -130,21 +122,21 @@ def wrapped(
     return call
 
 
-def listing(
+def listing[**P, Item](
     method: Callable[Concatenate[Any, P], AsyncIterator[Item]],
 ) -> Callable[Concatenate[Facade[Any], P], Items[Item]]:
     """Returns the same list as an iterator that fetches many items at a time."""
     return wrapped(method, functools.partial(Items[Item], at_once=PAGE_ITEMS))
 
 
-def streaming(
+def streaming[**P, Item](
     method: Callable[Concatenate[Any, P], AsyncIterator[Item]],
 ) -> Callable[Concatenate[Facade[Any], P], Items[Item]]:
     """Returns the same stream as an iterator that blocks until each message; close it."""
     return wrapped(method, Items[Item])
 
 
-class Items(Closing[AsyncIterator[Item]], Iterator[Item]):
+class Items[Item](Closing[AsyncIterator[Item]], Iterator[Item]):
     """A blocking iterator over an asynchronous one."""
 
     def __init__(self, portal: Portal, inner: AsyncIterator[Item], *, at_once: int = 1) -> None:

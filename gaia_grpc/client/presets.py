@@ -11,19 +11,15 @@ for the teacher's board, so an app may send both and nothing counts twice. Metri
 text or notes a student typed, read or played: `keypress` has no argument.
 """
 
-from __future__ import annotations
-
 from collections.abc import Coroutine
 from datetime import timedelta
 from types import TracebackType
-from typing import Any, ClassVar, Generic, Self, TypeVar, overload
+from typing import Any, ClassVar, Self, overload
 
 from gaia_grpc.client.blocking_handles import BlockingBuffer
 from gaia_grpc.client.buffer import MetricsBuffer
 from gaia_grpc.client.calls._arguments import Seconds, to_seconds
 from gaia_grpc.client.counters import MetricsCounters
-
-Buffer = TypeVar("Buffer", MetricsBuffer, BlockingBuffer)
 
 EVENTS = (
     "correct",
@@ -40,7 +36,7 @@ EVENTS = (
 """Events of all apps. Typing also has keypress and backspace, piano has keypress."""
 
 
-class App(Generic[Buffer]):
+class App[Buffer: (MetricsBuffer, BlockingBuffer)]:
     """One student in one app, with the events of all apps. It records them in `buffer`."""
 
     FIGURES: ClassVar[tuple[str, ...]] = ()
@@ -147,7 +143,7 @@ class App(Generic[Buffer]):
         self.buffer.__exit__(kind, error, trace)
 
 
-class TypingApp(App[Buffer]):
+class TypingApp[Buffer: (MetricsBuffer, BlockingBuffer)](App[Buffer]):
     """A typing tutor."""
 
     FIGURES = (
@@ -187,7 +183,7 @@ class TypingApp(App[Buffer]):
         return self.record("session_duration", to_seconds(seconds))
 
 
-class MathApp(App[Buffer]):
+class MathApp[Buffer: (MetricsBuffer, BlockingBuffer)](App[Buffer]):
     """A math tutor."""
 
     FIGURES = (
@@ -219,7 +215,7 @@ class MathApp(App[Buffer]):
         return self.record("difficulty_level", value)
 
 
-class ReadingApp(App[Buffer]):
+class ReadingApp[Buffer: (MetricsBuffer, BlockingBuffer)](App[Buffer]):
     """A reading app."""
 
     FIGURES = (
@@ -251,7 +247,7 @@ class ReadingApp(App[Buffer]):
         return self.record("page_completion_rate", value)
 
 
-class PianoApp(App[Buffer]):
+class PianoApp[Buffer: (MetricsBuffer, BlockingBuffer)](App[Buffer]):
     """A piano tutor."""
 
     FIGURES = (
@@ -287,7 +283,7 @@ class PianoApp(App[Buffer]):
         return self.record("hand_coordination_score", value)
 
 
-class ComprehensionApp(App[Buffer]):
+class ComprehensionApp[Buffer: (MetricsBuffer, BlockingBuffer)](App[Buffer]):
     """An app that asks questions about a text, a recording or a picture."""
 
     FIGURES = (

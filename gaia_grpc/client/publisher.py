@@ -8,8 +8,6 @@ A secure cluster may refuse a sender whose rights come later, like an app whose 
 in the roster. Nothing is lost then: such batches wait, and others pass them.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Coroutine
 from typing import Any

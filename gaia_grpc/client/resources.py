@@ -4,30 +4,28 @@ Each method returns the response message of its RPC. If a method lacks an argume
 use `Client.call` with the request message.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping
-from typing import TypeAlias
 
 from gaia.cluster.v1 import cluster_pb2
 from gaia.common.v1 import common_pb2
 from gaia.session.v1 import session_pb2
 from google.protobuf.duration_pb2 import Duration
+from google.protobuf.message import Message
 
 from gaia_grpc.client._failover._single_peers import call_peer, find_behind_balancers
 from gaia_grpc.client._tasks._usage import Usage, optional_usage
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._responses import offer_id
 from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
+from gaia_grpc.client.connection import Connection, UnaryMethod
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.streams import silence_after, watch
 from gaia_grpc.client.watches import DEFAULT_INTERVAL_S, SessionWatch, watch_sessions
 from gaia_grpc.errors import GaiaError, InvalidArgumentError, UnavailableError
 
-Consistency: TypeAlias = "common_pb2.Consistency.ValueType"
+type Consistency = common_pb2.Consistency.ValueType
 LINEARIZABLE = common_pb2.CONSISTENCY_LINEARIZABLE
 LOCAL = common_pb2.CONSISTENCY_LOCAL
 
@@ -232,7 +230,7 @@ class ClusterApi:
             )
         return await self.call_peer(address, lambda peer: peer.cluster.GetStatus, request, timeout)
 
-    async def call_peer(
+    async def call_peer[Request: Message, Response: Message](
         self,
         address: str,
         method: UnaryMethod[Request, Response],
@@ -291,7 +289,7 @@ class ClusterApi:
 
     def watch_status(
         self, *, interval: Seconds = 5.0, address: str | None = None
-    ) -> AsyncGenerator[cluster_pb2.WatchStatusResponse, None]:
+    ) -> AsyncGenerator[cluster_pb2.WatchStatusResponse]:
         """Yields the status when role, term or leader change, and every `interval` seconds."""
         interval = to_seconds(interval)
         return watch(

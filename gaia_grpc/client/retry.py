@@ -4,8 +4,6 @@ All calls are safe to repeat. Mutations have a request_id, which stays the same 
 the others are idempotent by token, key or sequence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum, auto

@@ -6,8 +6,6 @@ NO_QUORUM or DRAINING. After any other error the outcome is unknown. A status th
 never a rejection, whatever its code.
 """
 
-from __future__ import annotations
-
 import re
 
 import grpc

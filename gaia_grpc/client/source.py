@@ -1,7 +1,5 @@
 """A source: one installation of an app, which numbers its batches and queues them."""
 
-from __future__ import annotations
-
 from collections import deque
 from copy import deepcopy
 from dataclasses import dataclass, field

@@ -20,8 +20,6 @@ A batch whose response was lost counts once. After over an hour offline, the cou
 rejected, though the cluster has it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import uuid
 from collections import OrderedDict
@@ -30,7 +28,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Self, TypeVar
+from typing import Self
 
 from gaia_grpc.client.account import Account
 from gaia_grpc.client.clock import Clock
@@ -44,8 +42,6 @@ MAX_UNWRITTEN_BYTES = 4 * 1024 * 1024
 LOAD_METRICS = 5_000
 REFUSED_PAUSE_S = 0.5
 """Pause before the next try after an error of the disk."""
-
-Answer = TypeVar("Answer")
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,7 +156,7 @@ class Spool:
         )
         writing.add_done_callback(partial(self._written, batch.key, parked, size))
 
-    def _on_thread(self, work: Callable[[], Answer]) -> asyncio.Future[Answer]:
+    def _on_thread[Answer](self, work: Callable[[], Answer]) -> asyncio.Future[Answer]:
         try:
             return self._loop.run_in_executor(self._thread, work)
         except RuntimeError:

@@ -15,8 +15,6 @@ Segments go, oldest first, when all their batches have outcomes. Not safe for th
 calls everything here in one thread of its own, but for the numbers.
 """
 
-from __future__ import annotations
-
 import errno
 import json
 import os

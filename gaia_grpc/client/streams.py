@@ -4,13 +4,11 @@
 the caller is cancelled or its time is up, the pending read stays, so no message is lost.
 """
 
-from __future__ import annotations
-
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import AsyncGenerator, AsyncIterator, Callable
 from types import TracebackType
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 
 import grpc
 from google.protobuf.message import Message
@@ -32,10 +30,9 @@ from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.errors import UnavailableError
 
-Request = TypeVar("Request", bound=Message)
-Response = TypeVar("Response", bound=Message)
-Item = TypeVar("Item")
-StreamMethod = Callable[[Peer], grpc.aio.UnaryStreamMultiCallable[Request, Response]]
+type StreamMethod[Request: Message, Response: Message] = Callable[
+    [Peer], grpc.aio.UnaryStreamMultiCallable[Request, Response]
+]
 
 MAX_OVERDUE_S = 6.0
 """If a progress message is later than this, the watch resumes at another peer."""
@@ -46,7 +43,7 @@ def silence_after(interval_s: float) -> float:
     return interval_s + min(2 * interval_s + 1, MAX_OVERDUE_S)
 
 
-class ResumableStream(Generic[Request, Response]):
+class ResumableStream[Request: Message, Response: Message]:
     """The messages of a stream, over all reconnects. Only one caller may read at a time."""
 
     def __init__(
@@ -130,7 +127,7 @@ class ResumableStream(Generic[Request, Response]):
                 await asyncio.wait({self._read})
 
 
-class Subscription(ABC, Generic[Item]):
+class Subscription[Item](ABC):
     """An async iterator over a `ResumableStream`; `close` or the end of `async with` ends it."""
 
     def __init__(self, stream: ResumableStream[Any, Any]) -> None:
@@ -188,14 +185,14 @@ class Subscription(ABC, Generic[Item]):
         await self.close()
 
 
-async def watch(
+async def watch[Request: Message, Response: Message](
     connection: Connection,
     method: StreamMethod[Request, Response],
     request: Request,
     *,
     silence: float,
     address: str | None = None,
-) -> AsyncGenerator[Response, None]:
+) -> AsyncGenerator[Response]:
     """Yields messages, over all reconnects. Without `aclose` the RPC may stay open for a while."""
     stream = ResumableStream(connection, method, lambda: request, silence=silence, address=address)
     try:

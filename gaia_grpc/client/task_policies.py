@@ -1,7 +1,5 @@
 """Typed calls for the rules of the queue: policies of task types, limits and budgets."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
 
 from gaia.task.v1 import task_pb2

@@ -1,7 +1,5 @@
 """Waits for a task. Returns its result, or raises an error that says what to do next."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Any

@@ -1,9 +1,7 @@
 """Messages for new tasks, and ids of existing ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 from gaia.task.v1 import task_pb2
 from google.protobuf.duration_pb2 import Duration
@@ -15,7 +13,7 @@ from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.resources import duration
 from gaia_grpc.errors import InvalidArgumentError
 
-TaskRef: TypeAlias = "str | task_pb2.Task | task_pb2.EnqueueTaskResponse"
+type TaskRef = str | task_pb2.Task | task_pb2.EnqueueTaskResponse
 """A task: its id, its message, or the answer of `enqueue`."""
 
 offer_id(

@@ -5,11 +5,8 @@ keeps it as its cursor, so after a reconnect it gets only later changes. If a pe
 them, it sends RESYNC and then the full state again.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
-from typing import Generic, TypeVar
 
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
@@ -24,13 +21,11 @@ CHANGES = (int(task_pb2.WATCH_KIND_CHANGED), int(task_pb2.WATCH_KIND_REMOVED))
 RESYNC = int(task_pb2.WATCH_KIND_RESYNC)
 PROGRESS = int(task_pb2.WATCH_KIND_PROGRESS)
 
-Request = TypeVar("Request", bound="task_pb2.WatchTasksRequest | session_pb2.WatchSessionsRequest")
-Response = TypeVar(
-    "Response", bound="task_pb2.WatchTasksResponse | session_pb2.WatchSessionsResponse"
-)
 
-
-class StateWatch(Subscription[Response], Generic[Request, Response]):
+class StateWatch[
+    Request: "task_pb2.WatchTasksRequest | session_pb2.WatchSessionsRequest",
+    Response: "task_pb2.WatchTasksResponse | session_pb2.WatchSessionsResponse",
+](Subscription[Response]):
     """The messages of a watch: an async iterator and context manager.
 
     async with client.tasks.watch(task_type="grade") as watch:

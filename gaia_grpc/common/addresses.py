@@ -1,12 +1,11 @@
 """Addresses of the form HOST:PORT, or [HOST]:PORT for IPv6."""
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Iterable
 from functools import lru_cache
 from ipaddress import IPv4Address, IPv6Address, ip_address
+lazy import asyncio
 
 from gaia_grpc.errors import ConfigError
 
@@ -59,7 +58,6 @@ async def find_hosts(address: str) -> list[str]:
 
     A name may have several: `localhost` is often 127.0.0.1 and ::1.
     """
-    import asyncio
 
     host, port = split_address(address)
     try:

@@ -1,7 +1,5 @@
 """The time at which a batch of metrics was sent. The ages of its metrics count from there."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.metrics.v1.metrics_pb2 import MetricBatch

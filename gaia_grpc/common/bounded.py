@@ -1,7 +1,5 @@
 """Reads small files and JSON with bounds on size and depth, so that a wrong file costs little."""
 
-from __future__ import annotations
-
 import errno
 import json
 from pathlib import Path

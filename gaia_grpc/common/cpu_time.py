@@ -1,7 +1,5 @@
 """The CPU time that a thread has asked for, from which servers compute their load."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

@@ -5,8 +5,6 @@
 The token is sent only over TLS, to a peer that has a certificate of this CA.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os
@@ -15,7 +13,9 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy import grpc
 
 from gaia_grpc.common.addresses import parse_targets
 from gaia_grpc.common.bounded import parse_json, read_small
@@ -23,9 +23,6 @@ from gaia_grpc.common.file_state import signature
 from gaia_grpc.common.peer_names import CLUSTER
 from gaia_grpc.common.private_files import write_private
 from gaia_grpc.errors import ConfigError
-
-if TYPE_CHECKING:  # the command line reads the variable's name, and must show its help at once
-    import grpc
 
 VARIABLE = "GAIA_CREDENTIALS"
 """Names the file, for programs and commands that name none."""
@@ -66,7 +63,6 @@ class Credentials:
 
     def secure(self, options: Options) -> tuple[grpc.ChannelCredentials, Options]:
         """Returns the arguments of a secure channel of grpcio."""
-        import grpc
 
         name = [("grpc.ssl_target_name_override", self.server_name)] if self.server_name else []
         return grpc.ssl_channel_credentials(self.ca or None), [*options, *name]
@@ -92,7 +88,6 @@ def open_channel(
 
     Without credentials the calls are sent without TLS.
     """
-    import grpc
 
     if credentials is None:
         channel = grpc.insecure_channel(address, options=options)

@@ -1,12 +1,8 @@
 """Ends reference cycles of asyncio, which a peer may have frozen (`node/collecting.py`)."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
-from typing import Any, TypeVar
-
-Future = TypeVar("Future", bound="asyncio.Future[Any]")
+from typing import Any
 
 _OWN_METHODS = ("_read_ready_cb", "_write_ready")
 
@@ -19,7 +15,7 @@ def free_transport(transport: asyncio.BaseTransport) -> None:
                 setattr(transport, name, None)
 
 
-async def wait(
+async def wait[Future: "asyncio.Future[Any]"](
     futures: Iterable[Future],
     *,
     timeout: float | None = None,  # as in asyncio

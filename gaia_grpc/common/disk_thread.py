@@ -4,15 +4,12 @@ The thread is a daemon, and every wait for it has a limit. A disk may hang forev
 must be able to end all the same.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import queue
 import threading
 from collections.abc import Callable
 from functools import partial
-from typing import TypeVar
 
 from gaia_grpc.errors import StorageFailedError, UnavailableError
 
@@ -21,7 +18,6 @@ SNAPSHOT_THREAD = "snapshot-files"
 AUDIT_THREAD = "audit-files"
 DISK_THREADS = (LOG_THREAD, SNAPSHOT_THREAD, AUDIT_THREAD)
 
-_T = TypeVar("_T")
 _Work = tuple[Callable[[], object], asyncio.Future[object]]
 
 
@@ -36,7 +32,7 @@ class DiskThread:
         self._ended = asyncio.Event()
         self._waiting: set[asyncio.Future[object]] = set()
 
-    async def run(self, work: Callable[[], _T]) -> _T:
+    async def run[T](self, work: Callable[[], T]) -> T:
         """Returns the result of `work()`. Cancelling ends only the wait, not the work."""
         if self._closed:
             raise UnavailableError("the peer is stopping")

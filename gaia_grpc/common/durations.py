@@ -4,8 +4,6 @@ Settings, the command line and error messages share this one form. Pure, since t
 reads its settings with it: the texts of its errors are part of replicated results.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from contextlib import suppress

@@ -8,8 +8,6 @@ busy peer that held up all calls and streams for over a second.
 grpcio has no option for this, so its reader is wrapped, but only in tested versions.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Callable

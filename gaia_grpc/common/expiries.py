@@ -3,8 +3,6 @@
 A timer of the loop for each call would cost more than checking its request.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable, Hashable

@@ -1,7 +1,5 @@
 """Tells whether a file has changed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 

@@ -7,9 +7,9 @@ To patch a new version, add it here and to .ci/constraints.txt. Run `.ci/run`, a
 tests/services/test_accepting.py many times, because a lost call is intermittent.
 """
 
-from __future__ import annotations
-
 from typing import Final
+
+lazy import grpc
 
 TESTED: Final = ("1.86",)
 """Minor versions, each with its bug-fix releases. Add a new one to .ci/constraints.txt too."""
@@ -17,7 +17,6 @@ TESTED: Final = ("1.86",)
 
 def installed() -> str:
     """Returns the version of grpcio in this process."""
-    import grpc  # slow to import, and not every command with an event loop needs it
 
     return grpc.__version__
 

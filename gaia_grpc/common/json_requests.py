@@ -1,7 +1,5 @@
 """Turns JSON into a request, with the same checks and words for `gaia call` and for HTTP."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

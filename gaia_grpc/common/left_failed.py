@@ -1,15 +1,12 @@
 """Finds the flows and dependents that stay failed when the tasks that failed them are requeued."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterable, AsyncIterator, Callable, Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
+
+lazy from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.failure_causes import FailureGroup, group_failures
 from gaia_grpc.errors import GaiaError
-
-if TYPE_CHECKING:
-    from gaia.task.v1 import task_pb2
 
 MAX_READ: Final = 1_000
 """And one for each requeued task, so that other dead letters don't slow a requeue down."""

@@ -1,7 +1,5 @@
 """Relates the bounds of the state's tables to the memory of a peer."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 MIB: Final = 1 << 20

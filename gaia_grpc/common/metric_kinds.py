@@ -4,8 +4,6 @@ The types and spellings are those of state/windows/spellings.py and state/detect
 test keeps them equal.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 _TYPES: Final = {

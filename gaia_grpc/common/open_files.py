@@ -3,8 +3,6 @@
 If clients could take all of them, the peer could open no file and reach no other peer.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import resource

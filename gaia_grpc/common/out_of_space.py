@@ -1,7 +1,5 @@
 """The error that the log and the client port both give while too many disks are full."""
 
-from __future__ import annotations
-
 from gaia_grpc.errors import ResourceExhaustedError
 
 

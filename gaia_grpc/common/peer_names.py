@@ -4,8 +4,6 @@ Clients and peers ask for these names instead of addresses. So a certificate sta
 machine gets another address.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 CLUSTER: Final = "cluster.gaia"

@@ -1,7 +1,5 @@
 """Files that only their owner may read: keys and tokens."""
 
-from __future__ import annotations
-
 import os
 import secrets
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The advice that the leader and `gaia peers remove` both give if failed voters stop a removal."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

@@ -1,12 +1,9 @@
 """Finds the dead letters that may be requeued at once, so that their writes share commits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from gaia.task.v1 import task_pb2
+lazy from gaia.task.v1 import task_pb2
 
 REQUEUED_AT_ONCE: Final = 200
 

@@ -4,8 +4,6 @@ Each use starts a new lookup, because a restarted container has a new address un
 But glibc waits 5 s for a silent name server, which is far longer than an election.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Bounds of a classroom and of an import. The import, the services and apply all check them."""
 
-from __future__ import annotations
-
 from typing import Final
 
 MAX_TEACHERS: Final = 1_000

@@ -3,8 +3,6 @@
 Without systemd the variables are missing, and nothing happens.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import os

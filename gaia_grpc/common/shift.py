@@ -1,7 +1,5 @@
 """A correction of recorded times, which the state and the audit log both make."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -1,12 +1,11 @@
 """Writes a file or a folder through to the disk, so that it survives a power cut."""
 
-from __future__ import annotations
-
 import errno
 import os
 import sys
 from pathlib import Path
 from typing import Final
+lazy import fcntl
 
 _NO_FULL_SYNC: Final = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EINVAL)
 """The errors of file systems that lack F_FULLFSYNC, such as SMB shares."""
@@ -15,8 +14,6 @@ _NO_FULL_SYNC: Final = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOTTY, errno.EIN
 def sync_file(descriptor: int, *, only_data: bool = False) -> None:
     """Raises `OSError`. With `only_data`, the file's times and rights may be lost."""
     if sys.platform == "darwin":
-        import fcntl  # Windows lacks it, and the SDK runs there
-
         try:
             fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)  # `fsync` only reaches the drive's cache
         except OSError as error:

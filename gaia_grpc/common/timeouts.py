@@ -1,7 +1,5 @@
 """Ends a block of `asyncio.timeout` from outside."""
 
-from __future__ import annotations
-
 import asyncio
 
 

@@ -1,7 +1,5 @@
 """Finds out whether a port speaks TLS. gRPC itself says only that it can't connect."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import ssl

@@ -13,8 +13,6 @@ If the correct answer is 0.75 m, and the set uses a decimal point:
 - `3/0`, `x = 0.75` and an exponent beyond ±99 are NOT_A_NUMBER.
 """
 
-from __future__ import annotations
-
 import re
 from fractions import Fraction
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """All options of `gaia serve`, and the check whether they fit together."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

@@ -3,8 +3,6 @@
 They are kept in `serve.toml` in the data directory, so `gaia serve` alone goes on after a reboot.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import fields

@@ -1,7 +1,5 @@
 """`python -m gaia_grpc.evaluation fit|evaluate|fit-grader`."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds and reads the research logs."""
 
-from __future__ import annotations
-
 import csv
 import gzip
 import os

@@ -4,11 +4,8 @@ The scale of the inputs is that of `any-1`. Each app has an intercept of its own
 rate is learnt apart, and the same say, however many students it has.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import TypeAlias
 
 import numpy as np
 from scipy.optimize import brentq, minimize
@@ -27,7 +24,7 @@ RELEASED = np.array(
     ]
 )
 """Weights of the usual error rate, the last 10 answers and the hints."""
-Part: TypeAlias = tuple[np.ndarray, np.ndarray]
+type Part = tuple[np.ndarray, np.ndarray]
 """The inputs of one app, a row for each look, and the outcomes."""
 
 

@@ -3,8 +3,6 @@
 The figures use the proposal that an answer has at the moment when the teacher marks it.
 """
 
-from __future__ import annotations
-
 import json
 import random
 from collections.abc import Sequence

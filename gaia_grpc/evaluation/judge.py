@@ -10,8 +10,6 @@
 | T6 | recorded classes: the teacher's list and pushes | list_report.py |
 """
 
-from __future__ import annotations
-
 import asyncio
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """T6 in the report: the teacher's list and pushes for each app, and the targets of their means."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

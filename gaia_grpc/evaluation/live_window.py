@@ -9,8 +9,6 @@ only the steps that they contain, so their working time is understated. Nearly h
 are followed by struggle, so no alerts can be right at twice that rate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple

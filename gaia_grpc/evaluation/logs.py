@@ -1,7 +1,5 @@
 """Turns research logs into the metrics that an app would send, and into steps for the labels."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path

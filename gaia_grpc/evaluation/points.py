@@ -5,8 +5,6 @@ A look counts if the model may judge (3 answers or hints, a minute at work, acti
 errors and hints a step, or 40 % or fewer right at the first try.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence

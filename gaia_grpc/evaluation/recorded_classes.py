@@ -4,8 +4,6 @@ Each sitting of a learner is one student, so the risk lacks the usual error rate
 No teacher reacts. teacher_list.py scores the result.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

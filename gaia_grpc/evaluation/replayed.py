@@ -4,8 +4,6 @@ All three runs must give the same alert events, to the bit. The comparison leave
 always differ: ids, sequences, log indexes, names of timelines and times of records.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,13 +1,12 @@
 """Writes the report: tables in Markdown, reliability plots as PNG."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 import matplotlib as mpl
 import numpy as np
+lazy from matplotlib import pyplot
 
 from gaia_grpc.evaluation.scores import BINS
 
@@ -51,7 +50,6 @@ def target_lines(targets: Sequence[Target]) -> str:
 def plot(path: Path, title: str, labels: np.ndarray, scores: np.ndarray) -> None:
     """A reliability plot: mean confidence and share of positives of ten bins of equal size."""
     mpl.use("Agg")
-    from matplotlib import pyplot
 
     parts = [part for part in np.array_split(np.argsort(scores, kind="stable"), BINS) if len(part)]
     said = [float(scores[part].mean()) for part in parts]

@@ -1,7 +1,5 @@
 """Scores of predictors, with intervals from drawing students again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

@@ -1,10 +1,8 @@
 """T6: the two ways by which recorded answers reach the state machine: as metrics, and to sets."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from gaia.answer.v1 import answer_pb2
 from gaia.command.v1 import answer_record_pb2, command_pb2
@@ -22,7 +20,7 @@ RIGHT, WRONG = "1", "2"
 MAX_QUESTIONS = MAX_OPEN_SETS * MAX_SET_SIZE
 MAX_TRIES = Settings().integer("answer.max_attempts")
 
-Due: TypeAlias = Mapping[str, Sequence[RecordedMetric]]
+type Due = Mapping[str, Sequence[RecordedMetric]]
 """By student. Their times count from the beginning of the lesson."""
 
 

@@ -1,10 +1,8 @@
 """T6: scores the list and the pushes that a teacher gets, beside those of a simple rule."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from gaia.alert.v1 import alert_pb2
 
@@ -20,8 +18,8 @@ RISK_MARGIN = 0.02
 """On the board, a student passes another only with a risk that is higher by more than this."""
 SIMPLE_SHARE, SIMPLE_ERRORS = 0.6, 3
 
-Looks: TypeAlias = Sequence[Sequence[Seat]]
-Rule: TypeAlias = Callable[[Sequence[Seat]], list[Seat]]
+type Looks = Sequence[Sequence[Seat]]
+type Rule = Callable[[Sequence[Seat]], list[Seat]]
 """Maps a class to its list, from the top."""
 
 

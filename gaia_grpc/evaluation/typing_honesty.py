@@ -5,8 +5,6 @@ another outcome (unproductive struggle). So before scoring it is moved to the ba
 labels, taken from the other people.
 """
 
-from __future__ import annotations
-
 from array import array
 from pathlib import Path
 from typing import NamedTuple

@@ -5,8 +5,6 @@ without mastery. Students still undecided after K answers are predicted from the
 window that ends with the K-th answer. The test is 10-fold, grouped by student.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The answers to a set as rows of a table: by student, or by try."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

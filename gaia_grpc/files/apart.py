@@ -3,23 +3,20 @@
 A thread could not be stopped, and would slow down all others of its process.
 """
 
-from __future__ import annotations
-
 import pickle
 import subprocess
 import sys
 from collections.abc import Callable
-from typing import TypeVar, cast
+from typing import cast
 
 from gaia_grpc.errors import GaiaError, InvalidArgumentError
 from gaia_grpc.files.grids import CPU_S, MEMORY_BYTES, refusal
 from gaia_grpc.files.sheet_process import set_caps
 
-Result = TypeVar("Result")
 _TOO_COSTLY = ("too_costly", "the file takes too much time or memory: copy the table to a new one")
 
 
-def read_apart(reader: Callable[[], Result]) -> Result:
+def read_apart[Result](reader: Callable[[], Result]) -> Result:
     """Returns what the reader returns; both must fit pickle. Raises its `InvalidArgumentError`."""
     command = [sys.executable, "-P", __file__]
     done = subprocess.run(command, input=pickle.dumps(reader), capture_output=True, check=False)

@@ -7,8 +7,6 @@
 A secure cell has the name of a credentials file, which holds its addresses and CA, and a token.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -18,6 +16,7 @@ from gaia_grpc.common.addresses import parse_targets
 from gaia_grpc.common.credentials import Credentials, read_credentials
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 from gaia_grpc.errors import ConfigError
+lazy from gaia_grpc.files.documents import read_toml
 
 MAX_CELLS: Final = 1_000
 """The answer of ListCells has no pages."""
@@ -35,7 +34,6 @@ class CellEntry:
 
 def read_cells(path: Path, own_cell: str | None = None) -> Mapping[str, CellEntry]:
     """Returns the cells by name, sorted. Raises `ConfigError` that names the line or key."""
-    from gaia_grpc.files.documents import read_toml  # few peers have such a file
 
     content = read_toml(path)
     unknown = sorted(content.keys() - {"cells"})

@@ -1,7 +1,5 @@
 """Reads a TOML file: the configuration of a peer, of the cells, or of the doors."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from pathlib import Path

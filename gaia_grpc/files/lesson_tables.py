@@ -1,7 +1,5 @@
 """Records of lessons as rows of a table, the same for the command line and the web pages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, tzinfo
 from math import inf
@@ -71,7 +69,7 @@ def in_words(columns: Sequence[str], rows: list[Cells], words: Mapping[str, str]
             return cell
         return ", ".join([words.get(each, each) for each in cell.split()])
 
-    return columns, [list(map(reword, columns, row)) for row in rows]
+    return columns, [list(map(reword, columns, row, strict=False)) for row in rows]
 
 
 def student_row(lesson: Lesson, student: StudentLesson) -> Cells:

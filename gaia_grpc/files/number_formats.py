@@ -3,8 +3,6 @@
 calamine reads only values. A value is never rounded here, since the typed one is what is wanted.
 """
 
-from __future__ import annotations
-
 import io
 import posixpath
 import re

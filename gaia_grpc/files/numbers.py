@@ -4,8 +4,6 @@
 decide, then the separator of the file. What stays ambiguous is refused.
 """
 
-from __future__ import annotations
-
 import math
 import re
 

@@ -10,8 +10,6 @@ answers and more than half of them are wrong, three wrong answers keep their tim
 The new times can move the recorded start of a lesson.
 """
 
-from __future__ import annotations
-
 import threading
 from collections import OrderedDict
 from collections.abc import Hashable, Sequence

@@ -1,7 +1,5 @@
 """The scores of a class: students by sets. The page, its CSV and `gaia sets results` share it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import UTC, datetime, tzinfo
 from typing import Final, Literal, NamedTuple

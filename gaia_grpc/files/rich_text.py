@@ -1,7 +1,5 @@
 """The cells of an .xlsx in which a part is underlined, bold or raised. calamine drops that."""
 
-from __future__ import annotations
-
 import zipfile
 from functools import cached_property
 from html import escape

@@ -1,7 +1,5 @@
 """One row of a table, and the count of those that can't be used."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from gaia_grpc.common.ids import normalize_school_id

@@ -11,8 +11,6 @@ value; the text is null if the format could not be read. `rich` has `[place, HTM
 line on stderr and the exit code `REFUSED`.
 """
 
-from __future__ import annotations
-
 import datetime
 import gzip
 import io

@@ -1,21 +1,17 @@
 """Sorts any number of items with little memory: most of them wait on disk, sorted in parts."""
 
-from __future__ import annotations
-
 import heapq
 import pickle
 import tempfile
 import weakref
 from collections.abc import Callable, Collection, Iterator
-from typing import IO, Any, Generic, TypeVar
-
-Item = TypeVar("Item")
+from typing import IO, Any
 
 ITEMS_IN_MEMORY = 200_000
 ITEMS_PER_READ = 1_000
 
 
-class Sorted(Collection[Item], Generic[Item]):
+class Sorted[Item](Collection[Item]):
     """Items in the order of a key; those with the same key stay in the order of adding."""
 
     def __init__(self, key: Callable[[Item], Any], in_memory: int = ITEMS_IN_MEMORY) -> None:

@@ -4,8 +4,6 @@ A `'` precedes any text that a spreadsheet would execute or convert. This also a
 semicolon, tab or line break, because some spreadsheets start a new cell there.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

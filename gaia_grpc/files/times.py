@@ -6,8 +6,6 @@ date such as `3/13/2026` decides. What stays ambiguous is refused, and so is wha
 rounded.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, tzinfo
 from typing import NoReturn
@@ -79,7 +77,7 @@ class Times:
         text = row[column]
         try:
             at_ms = self._read(text, row, column, zone) if len(text) <= MAX_TIME_LENGTH else -1
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             at_ms = -1
         if at_ms < 0:
             raise CellError(f"{column} is no time", text)

@@ -1,7 +1,5 @@
 """Reads the sheets of a workbook (.xlsx, .xls, .xlsb, .ods) as rows of texts."""
 
-from __future__ import annotations
-
 import gzip
 import io
 import json

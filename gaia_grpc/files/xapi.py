@@ -15,8 +15,6 @@ An answer gives no metric if it has neither `success` nor a score, or a `max` of
 one: it has no points and an empty `response`, with `completion` false or Moodle's empty answer.
 """
 
-from __future__ import annotations
-
 import math
 import re
 import zlib
@@ -145,7 +143,7 @@ def read_time_ms(statement: Any, *, default_ms: int | None = None) -> int:
         return default_ms
     try:
         return iso_to_ms(time.upper())
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         raise Skipped("invalid", "timestamp is no time", time) from None
 
 

@@ -3,8 +3,6 @@
 Both use old names, such as `Asia/Calcutta`. Newer systems lack those, and `tzdata` has them.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta, timezone, tzinfo
 from functools import cache, lru_cache

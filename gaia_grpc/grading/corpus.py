@@ -9,8 +9,6 @@ Two tables, `questions` and `answers`, or one with the columns of both.
 A cell with several references or rubric points has one on each line, or a JSON list.
 """
 
-from __future__ import annotations
-
 import json
 import unicodedata
 from collections.abc import Sequence

@@ -19,8 +19,6 @@ against a verdict if the answer differs in one of these from the texts that the 
 - contains new words, and resembles no wrong answer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import ne
 from typing import NamedTuple
@@ -191,7 +189,7 @@ class KnownTexts:
             return not any(word in each.exact.parts for each in right for word in added)
         if not added:
             return is_short and len(missing) == 1
-        in_its_place = sum(map(ne, exact.content, nearest.content)) == 1
+        in_its_place = sum(map(ne, exact.content, nearest.content, strict=False)) == 1
         return (in_its_place or is_short) and not self._is_same_word(added[0], missing[0])
 
     def _is_same_word(self, word: str, other: str) -> bool:

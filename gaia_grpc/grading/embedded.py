@@ -13,8 +13,6 @@ An unsure proposal needs a probability of 80 %. For "wrong" it needs 87.5 %, unt
 marked 5 answers.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Iterable, Sequence
@@ -207,7 +205,7 @@ def _kernel(one: _Answer, other: _Answer, grams: float) -> float:
 
 def _dot(one: Iterable[float], other: Iterable[float]) -> float:
     """Multiplies as many numbers as the shorter has."""
-    total: float = sum(map(mul, one, other))
+    total: float = sum(map(mul, one, other, strict=False))
     return total
 
 

@@ -8,8 +8,6 @@ decimal are given up. A character that no list names stays, as a sign.
 the language.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections import Counter

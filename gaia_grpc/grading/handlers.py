@@ -1,7 +1,5 @@
 """The handlers of the tasks `gaia.grade` and `gaia.regrade`. They keep nothing between tasks."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Mapping

@@ -7,8 +7,6 @@ Nor may a hint have a new number where a right answer has one, most of another s
 link, or more than 300 characters.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Sequence, Set

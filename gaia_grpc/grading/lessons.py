@@ -4,8 +4,6 @@ In a lesson 30 random answers to a question are in. The teacher marks the oldest
 grader looks at the others again, until none is open.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Iterable, Sequence

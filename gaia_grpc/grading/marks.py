@@ -1,7 +1,5 @@
 """The input and the result of a grader."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple

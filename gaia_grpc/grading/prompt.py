@@ -5,8 +5,6 @@ A prompt has the question, a few marked answers and the answer: no id, and no to
 Control tokens in a text are sent as plain text.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import unicodedata
@@ -72,7 +70,7 @@ class Prompt:
         """Returns the mark in a reply; None if it is off the schema, which servers may ignore."""
         try:
             fields = json.loads(_WRAPPED.sub(r"\1\2", reply.strip(), count=1))
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return None
         if not isinstance(fields, dict) or fields.keys() != {*self.points, "unsure", "hint"}:
             return None

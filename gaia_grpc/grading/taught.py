@@ -3,8 +3,6 @@
 A grader's own marks are left out, or it would be judged against itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 

@@ -5,8 +5,6 @@ words are English, German and Spanish. A word that means something else in anoth
 left out: `die`, `war`, `once`.
 """
 
-from __future__ import annotations
-
 import math
 import re
 import unicodedata

@@ -1,18 +1,17 @@
 """The choice between the transports grpcio and nghttp2."""
 
-from __future__ import annotations
-
 import os
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import Any, Final, cast
+
+lazy import grpc
 
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.types import FlatPath, Hold, Intake, Options
-
-if TYPE_CHECKING:  # the command line reads the names, and must show its help at once
-    import grpc
-
-    from gaia_grpc.http2.tls import ClientTls
+lazy from gaia_grpc.http2.channel import Channel
+lazy from gaia_grpc.http2.limits import Limits
+lazy from gaia_grpc.http2.server import Server
+lazy from gaia_grpc.http2.tls import ClientTls
 
 GRPCIO: Final = "grpcio"
 NGHTTP2: Final = "nghttp2"
@@ -67,8 +66,6 @@ def create_nghttp2_server(
     **limits: Any,
 ) -> grpc.aio.Server:
     """Returns a server on the event loop. `limits` are fields of `Limits`."""
-    from gaia_grpc.http2.limits import Limits
-    from gaia_grpc.http2.server import Server
 
     server = Server(Limits.from_options(options, **limits), interceptor, plain, hold, intake)
     return cast("grpc.aio.Server", server)
@@ -78,11 +75,8 @@ def open_channel(
     transport: str, address: str, options: Options, tls: ClientTls | None = None
 ) -> grpc.aio.Channel:
     """Returns a channel, which connects on first use."""
-    import grpc
 
     if transport == NGHTTP2:
-        from gaia_grpc.http2.channel import Channel
-
         return cast("grpc.aio.Channel", Channel(address, options, tls))
     if tls is None:
         return grpc.aio.insecure_channel(address, options=options)

@@ -1,10 +1,8 @@
 """One call of a client, of any of the four kinds."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Generator, Sequence
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import grpc
 from grpc import StatusCode
@@ -21,9 +19,7 @@ from gaia_grpc.http2.headers import (
     to_metadata,
 )
 from gaia_grpc.http2.stream import Stream
-
-if TYPE_CHECKING:
-    from gaia_grpc.http2.channel import Method
+lazy from gaia_grpc.http2.channel import Method
 
 _OF_RESET: Final = {REFUSED_STREAM: StatusCode.UNAVAILABLE, CANCEL: StatusCode.CANCELLED}
 _LATE: Final = (StatusCode.DEADLINE_EXCEEDED, "Deadline Exceeded")

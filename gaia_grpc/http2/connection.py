@@ -5,20 +5,19 @@ frame of the same read may have closed the stream or the connection. So every me
 ignores nghttp2's refusal, since the event that explains it follows.
 """
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import ssl
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from gaia_grpc.common.cycles import free_transport
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.headers import Header
 from gaia_grpc.http2.limits import Limits
 from gaia_grpc.http2.tls import TlsSession
+lazy from gaia_grpc.http2.stream import Stream
 
 try:
     import ngh2
@@ -27,8 +26,6 @@ except ImportError as error:
         "the transport nghttp2 needs another package: pip install 'gaia-grpc[nghttp2]'"
     ) from error
 
-if TYPE_CHECKING:
-    from gaia_grpc.http2.stream import Stream
 
 NO_ERROR: Final = int(ngh2.ErrorCode.NO_ERROR)
 REFUSED_STREAM: Final = int(ngh2.ErrorCode.REFUSED_STREAM)

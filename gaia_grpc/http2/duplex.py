@@ -6,15 +6,10 @@ the next message to send. With nghttp2 they are called directly, from the socket
 the other end does not read. With grpcio, which works in threads, every message has to wait.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterable, Callable
 from contextvars import copy_context
-from typing import Any, Generic, Protocol, Self, TypeVar, runtime_checkable
-
-In = TypeVar("In")
-Out = TypeVar("Out")
+from typing import Any, Protocol, Self, runtime_checkable
 
 
 @runtime_checkable
@@ -37,7 +32,7 @@ def _nothing(*_: object) -> None:
     """Replaces the functions of a closed stream."""
 
 
-class Duplex(Generic[In, Out]):
+class Duplex[In, Out]:
     """One task awaits `read`. Another iterates over this object, and writes what that yields."""
 
     def __init__(

@@ -1,7 +1,5 @@
 """gRPC's metadata, deadlines and statuses as HTTP/2 headers, by gRPC's PROTOCOL-HTTP2.md."""
 
-from __future__ import annotations
-
 import math
 import re
 from base64 import b64decode, b64encode

@@ -8,8 +8,6 @@ large. Many open calls lengthen garbage collections, which can start an election
 The peer logs `transport_limit` for connections, pings and memory.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """gRPC's messages in the bytes of a stream: a flag for compression, a length, and the content."""
 
-from __future__ import annotations
-
 import asyncio
 import struct
 import zlib

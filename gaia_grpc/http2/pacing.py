@@ -4,8 +4,6 @@ The loop also sends a leader's heartbeats. A thousand TLS handshakes at once, or
 connection with 20,000 calls, would stop it for longer than an election takes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import deque

@@ -1,7 +1,5 @@
 """A gRPC server on the event loop: listens, finds handlers, and bounds all connections together."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars

@@ -1,11 +1,9 @@
 """A server's end of a connection."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import structlog
 
@@ -13,9 +11,7 @@ from gaia_grpc.http2.connection import ENHANCE_YOUR_CALM, Connection
 from gaia_grpc.http2.headers import Header
 from gaia_grpc.http2.server_call import ServerCall
 from gaia_grpc.http2.tls import ServerTls, TlsSession
-
-if TYPE_CHECKING:
-    from gaia_grpc.http2.server import Server
+lazy from gaia_grpc.http2.server import Server
 
 log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.http2")
 

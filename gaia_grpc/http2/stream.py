@@ -1,7 +1,5 @@
 """The messages of one call, in both directions; the part that servers and clients share."""
 
-from __future__ import annotations
-
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence

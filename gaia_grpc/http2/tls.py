@@ -6,8 +6,6 @@ hands at once.
 The transport nghttp2 uses Python's OpenSSL, which may reject weak keys that grpcio accepts.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import ssl

@@ -1,12 +1,9 @@
 """The types that both transports share with their users."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
-if TYPE_CHECKING:
-    import grpc
+lazy import grpc
 
 Options = Sequence[tuple[str, Any]]
 """gRPC's channel arguments. Both transports take their numbers from these."""

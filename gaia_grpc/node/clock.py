@@ -6,8 +6,6 @@ stands still without a leader. So a suspended machine, a stopped process or a ju
 expires nothing by itself: only a command lets log time catch up (loop/real_time.py).
 """
 
-from __future__ import annotations
-
 import time
 from typing import Protocol
 

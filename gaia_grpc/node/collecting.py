@@ -16,8 +16,6 @@ it adds, collections become rare, and each visits most of the table. So `run` co
 objects themselves.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import time

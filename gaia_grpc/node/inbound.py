@@ -1,7 +1,5 @@
 """Answers the calls of the other peers: the `InboundHandler` of the transport."""
 
-from __future__ import annotations
-
 import asyncio
 
 import structlog

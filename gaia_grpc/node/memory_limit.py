@@ -1,7 +1,5 @@
 """Finds how much memory this process may use."""
 
-from __future__ import annotations
-
 import os
 import resource
 from collections.abc import Iterator

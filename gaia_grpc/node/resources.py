@@ -1,7 +1,5 @@
 """Measures what this process uses of its machine: space, memory, and the time of its writes."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import resource

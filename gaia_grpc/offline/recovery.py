@@ -6,8 +6,6 @@ cluster has a new id, so that no peer, cursor or forgotten process of the old on
 its own. Its first entry names its origin.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import secrets
@@ -138,7 +136,7 @@ def find_cluster_id(path: Path, passphrase: bytes = b"") -> str | None:
             return label.partition(b" ")[0].decode(errors="replace")
         with closing(read_backup(path, b"" if label is None else passphrase)) as content:
             return first_header(content).cluster_id or None
-    except (GaiaError, OSError):
+    except GaiaError, OSError:
         return None
 
 
@@ -153,7 +151,7 @@ def find_position(path: Path, passphrase: bytes = b"") -> tuple[int, int] | None
             term, index = label.split()[1:3]
             return int(term), int(index)
         meta = read_meta(path, b"" if label is None else passphrase)
-    except (GaiaError, OSError, ValueError):
+    except GaiaError, OSError, ValueError:
         return None
     return meta.term, meta.index
 

@@ -7,8 +7,6 @@ applied, so nothing is lost if no peer has ever got past the entry. Each directo
 of state hashes.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections import Counter

@@ -6,12 +6,10 @@ Both runs get the same inputs, so all differences come from the settings. The in
 than the metrics were, so neither run is exact to the second. Peers only deliver the inputs.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.alert.v1 import alert_pb2
 from gaia.metrics.v1 import metrics_pb2
@@ -31,9 +29,9 @@ MOST_EACH_STEP: Final = 1_000
 QUIET_MS: Final = 3_600_000
 """Time after the last step, so that all alerts end."""
 
-Change: TypeAlias = tuple[str, str]
+type Change = tuple[str, str]
 """(setting, value)."""
-Key: TypeAlias = tuple[str, str]
+type Key = tuple[str, str]
 """(student_id, app_name)."""
 _TYPES: Final = {"idle": "pause"}
 """Metric types of channels with another name."""

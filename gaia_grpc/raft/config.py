@@ -1,7 +1,5 @@
 """Settings of one consensus core: the peer's name and every limit, in ticks and bytes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from gaia_grpc.errors import ConfigError

@@ -1,7 +1,5 @@
 """The state of one peer, and the few ways to change it; `__init__.py` has a map of the folder."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from gaia_grpc.errors import invariant

@@ -6,8 +6,6 @@ votes nor takes a term from a vote request. Together with check-quorum in `leadi
 with one broken link keeps its leader instead of electing without end.
 """
 
-from __future__ import annotations
-
 from gaia_grpc.raft import leading
 from gaia_grpc.raft.core import Core
 from gaia_grpc.raft.messages import (

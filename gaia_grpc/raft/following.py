@@ -7,8 +7,6 @@ so after 5 s without one it votes for a peer that has all the entries that it lo
 that received the acknowledgements detects a rollback, and a forgotten vote is never detected.
 """
 
-from __future__ import annotations
-
 from gaia_grpc.errors import invariant
 from gaia_grpc.raft.core import Core
 from gaia_grpc.raft.messages import AppendRequest, AppendResponse, SnapshotRequest

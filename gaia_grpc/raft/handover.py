@@ -5,8 +5,6 @@ removes itself leads on until the removal is committed, without counting itself.
 (thesis 4.2.2).
 """
 
-from __future__ import annotations
-
 from gaia_grpc.errors import ConfigurationRefusedError, InvalidArgumentError
 from gaia_grpc.raft import leading
 from gaia_grpc.raft.core import Core

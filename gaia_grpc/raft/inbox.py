@@ -1,7 +1,5 @@
 """Incoming messages: the rules for terms (5.1), then the handler for each kind."""
 
-from __future__ import annotations
-
 from typing import assert_never
 
 from gaia_grpc.raft import election, following, leading

@@ -3,8 +3,6 @@
 No append is sent from here: the functions set `must_send`, and `sending` does the rest once a turn.
 """
 
-from __future__ import annotations
-
 from gaia_grpc.errors import invariant
 from gaia_grpc.raft.core import Core
 from gaia_grpc.raft.messages import AppendResponse, SnapshotRequest

@@ -4,8 +4,6 @@ It keeps the entries contiguous and Log Matching true on one peer (5.3). It does
 entries are durable (`durability.py`) or committed: the caller passes the commit index if needed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import islice
 

@@ -6,8 +6,6 @@ voter. So any majority of the old one and any of the new one share a peer, and n
 leaders.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ with `take_effects`, and do that by the rules in `effects.py`. It does no I/O, r
 no random numbers and calls nothing back. It must not be used from two threads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from gaia_grpc.errors import NotLeaderError

@@ -12,8 +12,6 @@ By default, the failure of the leader's machine or network is detected after 0.3
 false alarm, that takes up to eight times as long.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

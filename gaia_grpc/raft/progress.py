@@ -1,7 +1,5 @@
 """A leader's view of one follower: where its log ends, and how much may be under way to it."""
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 from enum import Enum

@@ -1,7 +1,5 @@
 """Majorities: pure arithmetic over the voters."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from enum import Enum
 

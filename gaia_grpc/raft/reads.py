@@ -6,8 +6,6 @@ one turn share a round. A read that arrived during a round can't use it: a quoru
 before the read came, and a newer leader may have committed since.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 

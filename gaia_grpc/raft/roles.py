@@ -8,8 +8,6 @@ A follower that the leader told to take over (`TimeoutNow`) becomes a candidate 
 whose election timed out asks for pre-votes again: a peer that can't win must not raise its term.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from gaia_grpc.raft.effects import RoleName

@@ -4,8 +4,6 @@ However many proposals and answers a turn has, each follower gets few and full a
 may carry entries, a commit index and a heartbeat round at once.
 """
 
-from __future__ import annotations
-
 from gaia_grpc.raft import handover, leading
 from gaia_grpc.raft.core import Core
 from gaia_grpc.raft.messages import AppendRequest

@@ -3,24 +3,19 @@
 A person may have several enrollments in one class, and a delta names only those that change.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from hashlib import sha256
-from typing import TYPE_CHECKING, TypeAlias
 
 from gaia.classroom.v1.classroom_pb2 import Classroom, ClassroomImport
 
 from gaia_grpc.common.roster_limits import ENROLLMENT_BYTES
 from gaia_grpc.files.exports import STUDENT, TEACHER
+lazy from gaia_grpc.rosters.reader import Export, Roster
 
-if TYPE_CHECKING:
-    from gaia_grpc.rosters.reader import Export, Roster
-
-Member: TypeAlias = tuple[str, str]
+type Member = tuple[str, str]
 """A role and an id."""
-Digests: TypeAlias = Mapping[Member, set[bytes]]
+type Digests = Mapping[Member, set[bytes]]
 
 
 def digest_of(sourced_id: str) -> bytes:

@@ -1,7 +1,5 @@
 """Finds ids that a spreadsheet has taken for numbers: 1001 becomes 1001.0, and 0042 becomes 42."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Final

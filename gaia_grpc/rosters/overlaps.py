@@ -3,10 +3,8 @@
 `--same-people` applies to one run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia.classroom.v1.classroom_pb2 import Classroom, ClassroomImport
 
@@ -22,7 +20,7 @@ class Person(NamedTuple):
     person_id: str
 
 
-Schools: TypeAlias = Mapping[Person, set[str]]
+type Schools = Mapping[Person, set[str]]
 """The schools that name each person; "" stands for classrooms of no school."""
 
 

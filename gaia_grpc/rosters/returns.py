@@ -7,8 +7,6 @@ only if they are in another class already. This does not apply to the students i
 `enrollments.csv`, or to a school whose exports never have a `users.csv`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

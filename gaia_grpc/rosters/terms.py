@@ -1,7 +1,5 @@
 """The terms of an export, which tell whether a class runs today."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia_grpc.files.exports import Files

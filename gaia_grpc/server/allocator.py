@@ -4,8 +4,6 @@ A peer copies a large payload several times. Each copy in new pages costs a page
 4 KiB, which was a quarter of a busy leader's CPU time.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import platform

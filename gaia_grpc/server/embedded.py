@@ -1,14 +1,11 @@
 """The log of the own Raft, in a data directory, with the port for other peers."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import AsyncExitStack
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.node.clock import Clock, SystemClock
@@ -19,9 +16,7 @@ from gaia_grpc.server.peer_port import PeerPort, make_transport
 from gaia_grpc.services.port.exposure import check_exposure
 from gaia_grpc.services.port.security import open_tls
 from gaia_grpc.storage.directory import DataDirectory
-
-if TYPE_CHECKING:
-    from gaia_grpc.tls.ports import PeerCredentials
+lazy from gaia_grpc.tls.ports import PeerCredentials
 
 
 async def host_embedded(

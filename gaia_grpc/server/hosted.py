@@ -1,7 +1,5 @@
 """A log with its surroundings, ready to be started."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import AsyncExitStack
 from dataclasses import dataclass

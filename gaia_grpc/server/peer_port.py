@@ -1,9 +1,5 @@
 """The port for other peers, and the connections to theirs. Only an embedded log has them."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 import grpc
 from gaia.raft.v1 import raft_pb2, raft_pb2_grpc
 from grpc_health.v1 import health_pb2_grpc
@@ -24,9 +20,7 @@ from gaia_grpc.services.port.leader_hint import LeaderHint
 from gaia_grpc.services.port.reflection import add_reflection
 from gaia_grpc.transport.grpc_transport import GrpcTransport
 from gaia_grpc.transport.options import TransportOptions, server_arguments
-
-if TYPE_CHECKING:
-    from gaia_grpc.tls.ports import PeerCredentials
+lazy from gaia_grpc.tls.ports import PeerCredentials
 
 PEER_PORT_GRACE_S = 0.2
 WINDOW_BYTES = 4 << 20

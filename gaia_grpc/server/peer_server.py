@@ -7,15 +7,12 @@ At the end health says NOT_SERVING, leadership is handed over, streams end with 
 running calls finish, the log is closed.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import socket
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 import structlog
 
@@ -41,9 +38,8 @@ from gaia_grpc.services.port.security import (
     take_part,
 )
 from gaia_grpc.state.base.settings import Settings, check_digits
-
-if TYPE_CHECKING:
-    from gaia_grpc.tls.ports import PeerCredentials
+lazy from gaia_grpc.services.monitoring.page import make_page
+lazy from gaia_grpc.tls.ports import PeerCredentials
 
 NOTICE_S = 0.05
 """Pause between NOT_SERVING and the end of streams: clients then send no new calls here."""
@@ -173,7 +169,6 @@ async def metrics_page(
     config: PeerConfig, replicated: HostedLog, client_port: ClientPort, tls: PeerCredentials | None
 ) -> AsyncIterator[None]:
     """Serves the page /metrics. Only here prometheus-client is loaded."""
-    from gaia_grpc.services.monitoring.page import make_page
 
     page = make_page(config, replicated, replicated, client_port, tls)
     await page.start()

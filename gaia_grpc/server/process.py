@@ -4,8 +4,6 @@ SIGTERM or SIGINT stops it; the exit code is then 0. After a fatal error there i
 stderr, and the exit code is 2 for a wrong configuration, otherwise 1.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import os

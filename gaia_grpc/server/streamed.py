@@ -1,14 +1,11 @@
 """The log over an external stream. It needs no data directory, and no port for other peers."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Callable
 from contextlib import AsyncExitStack, suppress
 from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from gaia.raft.v1 import raft_pb2
 
@@ -24,9 +21,7 @@ from gaia_grpc.services.access.first_operator import appoint
 from gaia_grpc.services.access.recovery import note_recovery
 from gaia_grpc.services.port.exposure import check_exposure
 from gaia_grpc.services.port.security import open_tls
-
-if TYPE_CHECKING:
-    from gaia_grpc.tls.ports import PeerCredentials
+lazy from gaia_grpc.tls.ports import PeerCredentials
 
 
 async def host_streamed(

@@ -4,8 +4,6 @@ Subscribers with the same filter and cursor, as the teachers of one classroom, s
 its messages.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import OrderedDict
 from collections.abc import AsyncGenerator, Sequence

@@ -1,10 +1,7 @@
 """The command and the response of `ClaimTasks`, and how it waits for a task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
-from typing import TypeAlias
 
 from gaia.command.v1 import command_pb2, query_pb2
 from gaia.task.v1 import task_pb2
@@ -16,7 +13,7 @@ from gaia_grpc.services.port.deadlines import milliseconds
 from gaia_grpc.services.waits import Waiting, WaitKind, Waits
 from gaia_grpc.state.base.topics import claim_wait
 
-ClaimWaits: TypeAlias = Waits[Sequence[task_pb2.Task]]
+type ClaimWaits = Waits[Sequence[task_pb2.Task]]
 
 
 def _outcome(result: query_pb2.QueryResult) -> Sequence[task_pb2.Task] | None:

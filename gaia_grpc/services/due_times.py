@@ -11,8 +11,6 @@ both day of month and day of week are given, either may match, unless one of the
 `0 0 */2 * MON` runs only on Mondays with an odd date. The command and the Python SDK warn of both.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Iterator
@@ -55,7 +53,7 @@ def check_times(schedule: task_pb2.Schedule) -> Iterator[FieldViolation]:
         yield FieldViolation("schedule.time_zone", "goes only with cron")
     try:
         _zone(schedule.time_zone)
-    except (KeyError, ValueError, OSError):
+    except KeyError, ValueError, OSError:
         yield FieldViolation(
             "schedule.time_zone", "is unknown; write it exactly as in Europe/Berlin"
         )

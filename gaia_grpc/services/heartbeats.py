@@ -4,8 +4,6 @@ Otherwise ten thousand sessions would cost a thousand entries a second. Callers 
 after the commit, so a failover loses no acknowledged heartbeat.
 """
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 

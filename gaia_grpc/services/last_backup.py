@@ -3,8 +3,6 @@
 It is no replicated state: the command tells each peer, and Prometheus takes the latest time.
 """
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 
@@ -26,7 +24,7 @@ class LastBackup:
             if self._path is not None:
                 cluster_id, wall_ms = read_small(self._path).decode().split()
                 self._cluster_id, self._wall_ms = cluster_id, int(wall_ms)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             pass  # counts as no backup, which raises the alert
 
     def wall_ms(self, cluster_id: str) -> int:

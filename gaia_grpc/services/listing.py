@@ -4,8 +4,6 @@ A read of the state can't be interrupted. A page of 1,000 records in one read wo
 and with it the heartbeats of consensus, for tens of milliseconds.
 """
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

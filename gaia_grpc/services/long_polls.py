@@ -1,7 +1,5 @@
 """Limits the calls that only read while they wait, and ends them at a stop or without a quorum."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress

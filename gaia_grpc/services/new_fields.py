@@ -1,7 +1,5 @@
 """Refuses the fields of a request that a peer of the last release would drop from its command."""
 
-from __future__ import annotations
-
 from gaia.task.v1 import task_pb2
 from google.protobuf.message import Message
 

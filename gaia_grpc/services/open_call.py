@@ -1,7 +1,5 @@
 """A call that waits for its answer without a task."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Any

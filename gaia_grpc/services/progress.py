@@ -3,8 +3,6 @@
 `Calls` (port/calls.py) ends them.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from gaia_grpc.node.api import NodeStatus, ReplicatedLog

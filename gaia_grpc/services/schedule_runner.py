@@ -3,8 +3,6 @@
 On JetStream every replica leads. Apply takes the first of their commands, and ignores the others.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 import structlog

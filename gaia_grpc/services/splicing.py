@@ -1,7 +1,5 @@
 """Makes a response from the bytes of a result, without parsing the task that both contain."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any
 

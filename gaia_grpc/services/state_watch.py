@@ -3,11 +3,9 @@
 No queue is kept: the next messages come from a query, so a slow reader delays only itself.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncGenerator, Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from gaia.command.v1 import query_pb2
 from gaia.session.v1 import session_pb2
@@ -32,7 +30,6 @@ TASKS_PER_READ = 100
 SESSIONS_PER_READ = 50
 """At most so many are in one message of the full picture, which stays below 2 MiB."""
 
-Response = TypeVar("Response", task_pb2.WatchTasksResponse, session_pb2.WatchSessionsResponse)
 Next = Callable[[query_pb2.WatchPlace | None], "query_pb2.Query"]
 
 
@@ -105,7 +102,9 @@ class _Watch:
         self._topic = topic
         self._query = query
 
-    async def messages(self, nothing_new: Callable[..., Response]) -> AsyncGenerator[Response]:
+    async def messages[Response: (task_pb2.WatchTasksResponse, session_pb2.WatchSessionsResponse)](
+        self, nothing_new: Callable[..., Response]
+    ) -> AsyncGenerator[Response]:
         progress = Progress(self._log, self._topic, self._request.interval_ms)
         place = self._first_place()
         pause_s = LEAST_PAUSE_S

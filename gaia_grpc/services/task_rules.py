@@ -1,7 +1,5 @@
 """The rules for calls about an existing task. `task_specs.py` has those for a new one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from gaia.task.v1 import task_pb2

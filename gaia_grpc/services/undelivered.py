@@ -4,8 +4,6 @@ That concerns calls without a request_id, whose outcome no retry can fetch. This
 command an identity of its own, so it repeats the command to learn the outcome.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Commands about the cluster itself: creation, restore, log time, feature level and settings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Protocol
 

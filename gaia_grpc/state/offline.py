@@ -4,8 +4,6 @@
 stands still, which changes nothing on a named timeline: its clock comes from the batches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Builds a machine from a snapshot's bytes, record by record as they arrive."""
 
-from __future__ import annotations
-
 import hashlib
 
 from gaia.command.v1 import snapshot_pb2

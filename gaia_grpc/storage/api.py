@@ -3,8 +3,6 @@
 `SqliteLog` is used in production. `MemoryLog` is for tests: it can crash, tear writes and fail.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Protocol

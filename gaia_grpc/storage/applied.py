@@ -5,8 +5,6 @@ so that a peer that stops at one entry again and again keeps its proof, even if 
 meanwhile. It is withdrawn once, when the peer gets further. So writes cost nothing more.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 

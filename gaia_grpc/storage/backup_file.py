@@ -3,8 +3,6 @@
 With a passphrase, the whole of it is the content of a `sealed_file`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Generator, Iterable, Iterator
@@ -106,7 +104,7 @@ def check_backup(path: Path, passphrase: bytes = b"") -> SnapshotInfo:
         file.close()
 
 
-def read_backup(path: Path, passphrase: bytes = b"") -> Generator[bytes, None, None]:
+def read_backup(path: Path, passphrase: bytes = b"") -> Generator[bytes]:
     """Yields the content in blocks, each checked; raises like `check_backup`."""
     file = _open(path, passphrase)
     try:

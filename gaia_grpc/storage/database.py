@@ -15,8 +15,6 @@ Reasons for the pragmas:
 - `cell_size_check`, `quick_check` at open: structural damage is found at the start and not later.
 """
 
-from __future__ import annotations
-
 import os
 import sqlite3
 from collections.abc import Iterator

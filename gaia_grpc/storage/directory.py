@@ -11,8 +11,6 @@ and can't vote although it has forgotten its votes. The boot counter grows durab
 which makes (peer_uuid, boot, counter) unique.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

@@ -4,8 +4,6 @@
 all unsynced data. Both raise `OSError`, which `translate_os_error` maps.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

@@ -5,8 +5,6 @@ That does no harm until someone's data is deleted. Then the database is rebuilt 
 the journal is emptied, since it holds older versions of the pages.
 """
 
-from __future__ import annotations
-
 from gaia_grpc.storage.database import Database
 
 KEEP_FREE_PAGES = 16 * 1024

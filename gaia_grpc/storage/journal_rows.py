@@ -4,8 +4,6 @@ SQLite can't read those, so this follows its file format (sqlite.org/fileformat2
 and 2.1). A page may be torn or damaged anywhere: only a row that passes its CRC counts.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator
 from contextlib import suppress

@@ -11,17 +11,14 @@ The model (Rebello et al., ATC'20; Pillai et al., OSDI'14); only `draw` decides 
 - A full disk accepts a part of a write.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import Callable
-from typing import TypeAlias
 
-Draw: TypeAlias = Callable[[int, int], int]
+type Draw = Callable[[int, int], int]
 """`draw(low, high)` returns a number between both, included; seeded by the simulation."""
 
-Hook: TypeAlias = Callable[[str, str], None]
+type Hook = Callable[[str, str], None]
 """Called with (operation, name) before it happens. To inject a fault, it raises."""
 
 

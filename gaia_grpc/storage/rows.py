@@ -5,8 +5,6 @@ SQLite checks the frames of its journal but not the pages of its database. So ev
 layout is part of format 1 and never changes; `tests/storage/test_format.py` checks the bytes.
 """
 
-from __future__ import annotations
-
 import struct
 import zlib
 

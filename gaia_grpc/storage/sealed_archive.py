@@ -1,7 +1,5 @@
 """Small files in one sealed file, which hides their names too: a tar archive in a backup."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 from collections.abc import Mapping

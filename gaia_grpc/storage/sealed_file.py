@@ -13,13 +13,15 @@ is its number and whether it is the last one. So the frames open only in their o
 none is missing.
 """
 
-from __future__ import annotations
-
 import os
 import struct
 import zlib
 from functools import lru_cache
 from typing import NamedTuple
+
+lazy from cryptography.exceptions import InvalidTag
+lazy from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+lazy from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
 from gaia_grpc.errors import StorageDamagedError, StorageError, invariant
 from gaia_grpc.storage.files import ReadableFile, WritableFile
@@ -78,7 +80,6 @@ def read_head(file: ReadableFile, where: str) -> Head:
 # A command opens each file of a folder several times, and a key takes a third of a second.
 @lru_cache(maxsize=256)
 def _key(passphrase: bytes, salt: bytes) -> bytes:
-    from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
     return Scrypt(salt=salt, length=32, n=2**17, r=8, p=1).derive(passphrase)
 
@@ -87,7 +88,6 @@ class _Cipher:
     """Seals and opens the frames of one file."""
 
     def __init__(self, passphrase: bytes, salt: bytes) -> None:
-        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # most files need none
 
         self._cipher = AESGCM(_key(passphrase, salt))
 
@@ -96,7 +96,6 @@ class _Cipher:
 
     def open(self, nonce: bytes, data: bytes, label: bytes = b"") -> bytes | None:
         """Returns the content, or None if key, nonce, data or label are not those of the seal."""
-        from cryptography.exceptions import InvalidTag
 
         try:
             return self._cipher.decrypt(nonce, data, label)

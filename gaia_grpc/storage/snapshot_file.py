@@ -13,8 +13,6 @@ where an interrupted transfer was torn, and detect swapped blocks. An unfinished
 a header, so it can't be mistaken for a complete one.
 """
 
-from __future__ import annotations
-
 import hashlib
 import struct
 import zlib

@@ -4,8 +4,6 @@ Only one thread at a time uses each. They have a lock all the same: a caller may
 another thread still runs a call on it. The descriptor may then already belong to another file.
 """
 
-from __future__ import annotations
-
 import hashlib
 import threading
 from collections.abc import Callable, Iterator

@@ -12,8 +12,6 @@ Files are synced every few megabytes, so that the last sync is short. A long one
 log's journal on the same disk.
 """
 
-from __future__ import annotations
-
 import re
 import threading
 from collections.abc import Callable, Iterable

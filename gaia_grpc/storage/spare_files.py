@@ -4,18 +4,13 @@ Each client takes a descriptor. If none is left, a peer could take no snapshot, 
 grow. So one descriptor is kept in reserve for the next file, and another for syncing the names.
 """
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import TypeVar
 
 from gaia_grpc.storage.files import NO_DESCRIPTOR, SystemFile, SystemFiles
-
-_T = TypeVar("_T")
 
 
 class SpareFiles(SystemFiles):
@@ -49,7 +44,7 @@ class SpareFiles(SystemFiles):
             descriptor = self._with_spare(lambda: os.open(path, flags, 0o600))
         return SystemFile(descriptor, self._release)
 
-    def _with_spare(self, work: Callable[[], _T]) -> _T:
+    def _with_spare[T](self, work: Callable[[], T]) -> T:
         """Does work that takes a descriptor; gives it the spare one if there is no other."""
         try:
             return work()

@@ -25,8 +25,6 @@ last entry or commit, a base without its snapshot, and anything that SQLite call
 last commit does not: SQLite drops it.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Sequence
 from contextlib import closing

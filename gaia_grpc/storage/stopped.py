@@ -5,8 +5,6 @@ and later entries may be the only copy left. SQLite can't recover a journal with
 gets a copy of the log. Snapshots are read in place.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

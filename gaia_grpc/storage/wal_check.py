@@ -29,8 +29,6 @@ cases apart, and it would double the cost of a commit. `tests/storage/test_damag
 limit: without the mark, only the last commit can be missing.
 """
 
-from __future__ import annotations
-
 import os
 import struct
 import zlib

@@ -5,8 +5,6 @@ GAIA_CLUSTER. A value that the variable had before the first test is that of the
 or `.env` file, and no test with a cluster of its own should reach it.
 """
 
-from __future__ import annotations
-
 import os
 import uuid
 from collections.abc import Callable, Collection

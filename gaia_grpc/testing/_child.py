@@ -1,18 +1,16 @@
 """A child process that never outlives this process."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import IO, Self, TypeAlias
+from typing import IO, Self
 
 from gaia_grpc.testing.guard import GUARD
 
-Stream: TypeAlias = int | IO[bytes]
+type Stream = int | IO[bytes]
 
 
 class Child:

@@ -1,7 +1,5 @@
 """A `gaia` command that runs beside a local cluster, such as its web pages or its grader."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

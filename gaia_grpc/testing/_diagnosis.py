@@ -1,7 +1,5 @@
 """Explains a cluster that does not work: why it has no leader, and where its peers are stuck."""
 
-from __future__ import annotations
-
 import re
 import signal
 import time

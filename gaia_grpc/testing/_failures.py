@@ -1,7 +1,5 @@
 """Adds the peers' logs and stacks to the report of a failed test, and keeps its clusters."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import shlex

@@ -4,8 +4,6 @@ Peers place live metrics by their own clock and raise no alert about yesterday, 
 this.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

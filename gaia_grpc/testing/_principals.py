@@ -1,7 +1,5 @@
 """Principals for the programs beside a local secure cluster, so that none is an operator."""
 
-from __future__ import annotations
-
 import hashlib
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """One CA for all peers on this machine, so that they form a secure cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import UTC, datetime
 from pathlib import Path
@@ -13,6 +11,7 @@ from gaia_grpc.common.credentials import (
     write_credentials,
 )
 from gaia_grpc.common.private_files import write_private
+lazy from gaia_grpc.tls import folder
 
 
 class SharedAuthority:
@@ -29,7 +28,6 @@ class SharedAuthority:
 
     def admit(self, addresses: Iterable[str]) -> None:
         """Writes the credentials file of an operator; its token stays the same."""
-        from gaia_grpc.tls import folder  # open clusters need no cryptography
 
         if not self.exists:
             self._folder.parent.mkdir(parents=True, exist_ok=True)
@@ -41,7 +39,6 @@ class SharedAuthority:
 
     def adopt(self, data_dir: Path) -> bool:
         """Takes the CA of a restored peer; returns False if it has none."""
-        from gaia_grpc.tls import folder
 
         if has_ca := (data_dir / folder.NAME).is_dir():
             folder.copy_ca(data_dir / folder.NAME, self._folder)
@@ -49,7 +46,6 @@ class SharedAuthority:
 
     def equip(self, data_dir: Path) -> None:
         """Gives a peer the CA, and the token that the first of them gives to the operator."""
-        from gaia_grpc.tls import folder
 
         if not (data_dir / folder.NAME).is_dir():
             data_dir.mkdir(parents=True, exist_ok=True)

@@ -11,8 +11,6 @@ Every method blocks, for a limited time. In a coroutine, use the methods of `clu
 in a thread, so clients on the loop can continue.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import signal

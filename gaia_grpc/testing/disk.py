@@ -5,8 +5,6 @@ it return an error. A small disk is a tmpfs in a namespace of its own, so it nee
 need Linux, and the system may forbid them: call `strace_missing` and `small_disk_missing` first.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

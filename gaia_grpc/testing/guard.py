@@ -6,8 +6,6 @@ PR_SET_PDEATHSIG is no alternative: it acts when the *thread* that started the c
 executor threads end with their loop.
 """
 
-from __future__ import annotations
-
 import atexit
 import subprocess
 import sys

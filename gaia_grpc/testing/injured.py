@@ -9,8 +9,6 @@ that use `client_addresses` can lose replies (`lose_replies`). `Cluster` itself 
 test can see a peer that its clients can't reach.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Self
 

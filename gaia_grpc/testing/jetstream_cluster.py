@@ -1,7 +1,5 @@
 """A cluster of real peer processes whose log is on real NATS servers."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

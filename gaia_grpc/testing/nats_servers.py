@@ -1,7 +1,5 @@
 """NATS servers with JetStream as child processes on loopback, set up as GAIA needs them."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

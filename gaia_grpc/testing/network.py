@@ -11,21 +11,18 @@ the forward flow of connections that n1 opens, and the backward flow of those th
 The proxies run on a loop in a thread of their own, so a test that blocks does not stop the network.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Callable, Coroutine, Iterable
 from dataclasses import dataclass
 from types import TracebackType
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing.process import free_ports
 from gaia_grpc.testing.proxy import Flow, Line, Proxy
 
 CALL_TIMEOUT_S = 120.0
-Value = TypeVar("Value")
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,5 +209,5 @@ class Network:
 
         self._run(run())
 
-    def _run(self, coroutine: Coroutine[Any, Any, Value]) -> Value:
+    def _run[Value](self, coroutine: Coroutine[Any, Any, Value]) -> Value:
         return asyncio.run_coroutine_threadsafe(coroutine, self._loop).result(CALL_TIMEOUT_S)

@@ -1,7 +1,5 @@
 """Reads the state of a cluster of real peers, waits for conditions, and compares the peers."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from itertools import zip_longest

@@ -1,7 +1,5 @@
 """Blocking calls to single peers, each on a lasting channel."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
 

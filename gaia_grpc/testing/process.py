@@ -1,7 +1,5 @@
 """One peer as a child process: `python -m gaia_grpc serve ...`, not a fork of this process."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import random

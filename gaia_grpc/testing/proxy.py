@@ -5,8 +5,6 @@ flow keeps its data and delivers it later, in order. That is also how very old m
 peer. Data that must never arrive is dropped, and then its connection must be broken too.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Coroutine
 from contextlib import suppress
@@ -191,7 +189,7 @@ class Proxy:
             async with asyncio.TaskGroup() as group:
                 group.create_task(self.forward.carry(reader, outward))
                 group.create_task(self.backward.carry(inward, writer))
-        except (OSError, TimeoutError):
+        except OSError, TimeoutError:
             pass  # nobody listens at the target: the client sees its connection close
         finally:
             for side in (writer, outward):

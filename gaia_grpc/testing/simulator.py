@@ -1,7 +1,5 @@
 """Sessions, tasks and students for tests. The same seed gives the same ones."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import time

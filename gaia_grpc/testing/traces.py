@@ -4,14 +4,11 @@ A sample is (metric_type, value, age in milliseconds), so `event_time_ms = now -
 not sorted by time. All chance comes from a seeded `random.Random`, so a trace can be repeated.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Mapping, Sequence
 from types import MappingProxyType
-from typing import TypeAlias
 
-Sample: TypeAlias = tuple[str, float, int]
+type Sample = tuple[str, float, int]
 
 SPAN_MS = 300_000
 """Length of the longer traces, as long as a rolling window."""

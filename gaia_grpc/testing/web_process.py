@@ -1,7 +1,5 @@
 """`gaia web` as a child process, and the alerts that its socket sends."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import signal
@@ -12,17 +10,16 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, NamedTuple, Self
+from typing import Any, NamedTuple, Self
 
 from gaia.alert.v1 import alert_pb2
 from google.protobuf import json_format
+lazy from websockets.asyncio.client import ClientConnection, connect
+lazy from websockets.exceptions import ConnectionClosed
 
 from gaia_grpc.errors import GaiaError, PermissionDeniedError, StartupError
 from gaia_grpc.testing._child import Child
 from gaia_grpc.testing.process import PATIENCE_S, PROGRAM, free_ports, peer_environment
-
-if TYPE_CHECKING:
-    from websockets.asyncio.client import ClientConnection
 
 PROTOCOL = "gaia.v1"
 REFUSED = 4_400
@@ -182,7 +179,6 @@ class SocketAlerts:
 
     async def _receive(self) -> dict[str, Any]:
         """Returns the next message of the subscription."""
-        from websockets.exceptions import ConnectionClosed
 
         while True:
             if self._connection is None:
@@ -204,7 +200,6 @@ class SocketAlerts:
                 return message
 
     async def _connect(self) -> None:
-        from websockets.asyncio.client import connect
 
         try:
             connection = await connect(self._url, subprotocols=[PROTOCOL], proxy=None)  # type: ignore[list-item]

@@ -4,8 +4,6 @@ Every peer has the CA and makes its own certificate. So a renewal needs no leade
 person. A certificate is valid from a year ago, because the clocks of machines may differ by months.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -156,7 +154,7 @@ def is_issued_by(certificate: x509.Certificate, issuer: x509.Certificate) -> boo
     """Returns whether the issuer's key has signed the certificate."""
     try:
         certificate.verify_directly_issued_by(issuer)
-    except (InvalidSignature, ValueError, TypeError):
+    except InvalidSignature, ValueError, TypeError:
         return False
     return True
 

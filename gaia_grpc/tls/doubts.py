@@ -1,7 +1,5 @@
 """Says what is wrong with the certificate of another peer."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from cryptography import x509

@@ -6,8 +6,6 @@ peer.key    this peer's key, which stays
 peer.pem    only without ca.key: this peer's certificate, made by the school's own CA
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ PIN belongs to the key of the peer at HOST:PORT. So the new machine knows before
 nobody else answers there, and sends SECRET to that peer only.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import secrets

@@ -1,7 +1,5 @@
 """The side of a machine that joins a secure cluster with a join token."""
 
-from __future__ import annotations
-
 import asyncio
 
 import grpc

@@ -4,8 +4,6 @@ The servers take the newest certificates at each new connection. A channel reads
 certificate needs a new channel.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import cast
 

@@ -8,8 +8,6 @@ transport calls the handler from its own tasks, one call at a time, in the order
 peer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Protocol

@@ -1,7 +1,5 @@
 """The follower's side of AppendEntries: one stream from a leader."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import AsyncIterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Opens the connections to other peers, with or without TLS, and says why one fails."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Final, Protocol
 

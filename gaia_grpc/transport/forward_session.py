@@ -1,7 +1,5 @@
 """The leader's side of Forward: runs the calls of one follower's stream, each in its own task."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections import deque

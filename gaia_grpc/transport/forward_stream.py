@@ -8,8 +8,6 @@ The stream to each member stays open without calls too. So a peer knows whether 
 before a client depends on it, and an election needs no new connection.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from dataclasses import dataclass
@@ -181,7 +179,7 @@ class ForwardStream:
                     await self._wait_for_calls()
         except IdentityRefusedError as error:
             self._reason = error.message
-        except (TimeoutError, grpc.RpcError, asyncio.InvalidStateError):
+        except TimeoutError, grpc.RpcError, asyncio.InvalidStateError:
             # The call's status has the reason, and the reader notes it.
             pass
         finally:

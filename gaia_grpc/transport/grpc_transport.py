@@ -5,8 +5,6 @@ second one carries large forwarded calls, so that nothing waits behind them. The
 arrive at `RaftServicer` on this peer's own server. Answers use the connection of their request.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Limits and deadlines of the peer transport, and the gRPC arguments made from them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from gaia_grpc.common.channels import CONNECT_OPTIONS

@@ -1,7 +1,5 @@
 """Finds out whether the process behind an address is gone."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import errno

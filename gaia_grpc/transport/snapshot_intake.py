@@ -4,8 +4,6 @@ There is one transfer at a time. A newer one (of the same or a later term) ends 
 that starts again has given up its old stream, even if this side has not noticed yet.
 """
 
-from __future__ import annotations
-
 import asyncio
 import zlib
 from collections.abc import Callable

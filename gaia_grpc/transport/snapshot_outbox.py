@@ -4,8 +4,6 @@ Each transport sends the bytes in its own way (`Carrier`). This module makes sur
 transfer is reported exactly once, however it ends.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from typing import Any

@@ -5,8 +5,6 @@ That connection's flow control bounds the data on its way, as the receiver reads
 the last one is stored.
 """
 
-from __future__ import annotations
-
 import asyncio
 import weakref
 import zlib

@@ -5,8 +5,6 @@ numbers, entries with a gap, an unknown kind) raises `InvalidArgumentError`. So 
 well-formed values. The names of both ends come from the Hello of the stream or call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from gaia.raft.v1 import raft_pb2 as pb

@@ -1,7 +1,5 @@
 """Translates forwarded calls, snapshot offers and founding records; `wire` has the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from gaia.raft.v1 import raft_pb2 as pb

@@ -8,8 +8,6 @@ An existing secret file is never modified, so it may be read-only. The operators
 call the whole HTTP API.
 """
 
-from __future__ import annotations
-
 import base64
 import hmac
 import json
@@ -80,7 +78,7 @@ async def ask_who(client: Client, token: str, *, is_stopped: bool = False) -> Vi
     try:
         timeout_s = BRIEF_TIMEOUT_S if is_stopped else ASK_TIMEOUT_S
         return await _ask(client, token, LINEARIZABLE, timeout=timeout_s)
-    except (UnavailableError, OutcomeUnknownError):
+    except UnavailableError, OutcomeUnknownError:
         visitor = await _ask(
             client, token, LOCAL, timeout=ASK_TIMEOUT_S, attempt_timeout=BRIEF_TIMEOUT_S
         )
@@ -162,7 +160,7 @@ def load_tokens(path: Path) -> Tokens:
         tokens += [found.get(name) or derive(":".join(tokens), name) for name in (APP, PASS_KEY)]
     except OSError as error:
         raise ConfigError(f"{path}: can't be read: {error.strerror}") from error
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         tokens = []
     if not all(isinstance(each, str) and len(each) >= MIN_TOKEN_LENGTH for each in tokens):
         tokens = []

@@ -4,8 +4,6 @@ A request_id makes a repeated action safe, also at another web process: all of t
 client id, which is the scope of request ids.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """The cells that a web process shows. A socket belongs to one of them, and so do all its ids."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import AsyncIterator, Sequence

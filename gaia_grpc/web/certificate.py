@@ -1,7 +1,5 @@
 """The certificate of the pages. Its files are read again when somebody has renewed them."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from collections.abc import Iterator

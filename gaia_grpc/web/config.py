@@ -1,7 +1,5 @@
 """Where the web server listens, and the links to its pages."""
 
-from __future__ import annotations
-
 import re
 import secrets
 import socket

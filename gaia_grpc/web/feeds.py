@@ -5,8 +5,6 @@ it last changed. So a reader keeps one number and no queue: a slow one gets less
 and holds up nobody.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from abc import ABC, abstractmethod

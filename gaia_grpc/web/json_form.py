@@ -4,8 +4,6 @@
 Here that is decided once for each field. Messages with unusual fields are left to it.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from functools import cache

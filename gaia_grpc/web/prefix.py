@@ -6,8 +6,6 @@ send that header, since it changes only the addresses in the answer to that clie
 A path has up to 8 segments.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """What the process knows of the cluster at any moment: its id, its time, and whether it answers."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextlib import aclosing

@@ -3,8 +3,6 @@
 There is no TLS, so anybody in the room may have read an operator's or an app's token.
 """
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from ipaddress import ip_address
 from typing import Final

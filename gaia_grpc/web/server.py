@@ -1,7 +1,5 @@
 """Runs the web server in this process until it gets a signal."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import signal

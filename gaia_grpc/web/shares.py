@@ -1,7 +1,5 @@
 """One visitor's share of a web process, with all sockets together."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Hashable

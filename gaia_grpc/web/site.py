@@ -1,7 +1,5 @@
 """The parts that all sockets of one web process share: the cells, the tokens and the entrance."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, aclosing, asynccontextmanager, suppress

@@ -1,7 +1,5 @@
 """The comparison with other systems, over systems that are quick to start."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import os

@@ -10,8 +10,6 @@ operation, the run proves nothing; use another seed. Each run ends with faults t
 client has made progress (`liveness`). The last table shows the longest wait of each kind of client.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

@@ -7,8 +7,6 @@ The checks must find each of these bugs:
     double-apply    every forwarded command is proposed twice, the second time as another one
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable, Sequence

@@ -5,8 +5,6 @@ continues under a new name, as the check of a history requires. To repeat a call
 new one with the same request_id.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """Disk faults: slow, hanging and failing syncs, a full disk, and changed bytes."""
 
-from __future__ import annotations
-
 import random
 import shutil
 import time

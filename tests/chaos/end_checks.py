@@ -1,7 +1,5 @@
 """Checks at the end of a run: registers, streams, sums, hashes, availability, resources."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ If a fault had no effect (no byte held up, no call delayed, a wrong exit code), 
 proves nothing.
 """
 
-from __future__ import annotations
-
 import random
 import shutil
 import time

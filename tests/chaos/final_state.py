@@ -1,7 +1,5 @@
 """Reads the final state of each peer, directly and locally."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """The calls of all clients with their outcomes: one record per call, in memory and as JSON."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator

@@ -11,8 +11,6 @@ or never. The search is exponential in the worst case, so it has a time limit. I
 the history is *not verified*, which is no success.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass

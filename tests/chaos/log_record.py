@@ -6,8 +6,6 @@ peers. A snapshot may have replaced a part of them by then, so the record knows 
 has.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import sqlite3

@@ -14,8 +14,6 @@ Two objects of the API behave as registers:
 Values are unique, so a read identifies the write that it saw.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Sequence
 from typing import Any
 

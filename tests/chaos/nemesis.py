@@ -1,7 +1,5 @@
 """Draws the faults of a run from its seed and injects them, limited in number and time."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections import Counter

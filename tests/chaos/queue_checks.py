@@ -5,8 +5,6 @@ task's attempts grow, and two attempts never overlap. A completion is accepted a
 only from the current attempt.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Mapping, Sequence
 

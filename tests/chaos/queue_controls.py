@@ -33,7 +33,7 @@ async def retried(call):
     while True:
         try:
             return await call()
-        except (ResourceExhaustedError, OverloadedError, UnavailableError, OutcomeUnknownError):
+        except ResourceExhaustedError, OverloadedError, UnavailableError, OutcomeUnknownError:
             await asyncio.sleep(0.5)
 
 

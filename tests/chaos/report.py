@@ -1,7 +1,5 @@
 """Reports of runs, as tables for people."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ run = Run(seed=7, seconds=60)
 outcome = asyncio.run(run.execute(directory))
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import random
@@ -356,7 +354,7 @@ class Run:
                 try:
                     files = len(list((process / "fd").iterdir()))
                     pages = int((process / "statm").read_text(encoding="utf-8").split()[1])
-                except (OSError, IndexError):
+                except OSError, IndexError:
                     continue
                 self._open_files[node_id] = max(self._open_files[node_id], files)
                 size_bytes = pages * os.sysconf("SC_PAGE_SIZE")

@@ -4,8 +4,6 @@ Unlike all others these calls are retried, by the SDK and with its own ids. The 
 for all attempts, and the checks of the queue apply to it as to any other.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Awaitable, Iterable

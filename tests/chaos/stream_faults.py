@@ -1,7 +1,5 @@
 """The faults of a cell whose log is on NATS JetStream. The cluster is an `InjuredCell`."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 import time

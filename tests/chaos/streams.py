@@ -1,7 +1,5 @@
 """Clients that publish metrics, and subscribers of alerts that move from peer to peer."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Mapping

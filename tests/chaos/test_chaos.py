@@ -4,8 +4,6 @@ For long runs: `make chaos MINUTES=n` (`SEED=k` repeats the schedule of one). On
 long nobody can write.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Each checker passes a correct history, and finds the one error that is put into it."""
 
-from __future__ import annotations
-
 import hashlib
 import sqlite3
 from pathlib import Path

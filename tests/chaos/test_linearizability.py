@@ -1,7 +1,5 @@
 """The linearizability checker against brute force: every order of small histories is tried."""
 
-from __future__ import annotations
-
 import itertools
 import random
 from collections.abc import Sequence

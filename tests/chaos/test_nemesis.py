@@ -1,7 +1,5 @@
 """The plan of a seed, and the reasons that make a run void."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections import Counter

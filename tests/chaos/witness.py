@@ -6,8 +6,6 @@ the log at that index. Every read fits some index between the last write that wa
 before it began and the last one that began before it ended.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """The clients of a run: registers, settings, a queue, and heartbeats for all of their sessions."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Any

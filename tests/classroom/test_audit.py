@@ -1,7 +1,5 @@
 """Each row of the audit is made to fail once."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

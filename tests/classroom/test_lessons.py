@@ -1,7 +1,5 @@
 """The plan of a simulated class has the properties that the demo needs."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 import pytest

@@ -1,7 +1,5 @@
 """The clock of a simulated class."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.classroom.pace import ClassClock

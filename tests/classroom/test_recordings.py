@@ -1,7 +1,5 @@
 """Recorded logs are read as metrics sorted by time."""
 
-from __future__ import annotations
-
 import gzip
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Replays on real peers: every metric is counted, and alerts are the same at any speed."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -1,7 +1,5 @@
 """Small, long and secure classes, and `gaia demo`. tests/e2e/test_full_system.py has whole ones."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from dataclasses import replace

@@ -3,8 +3,6 @@
 The door and the JavaScript SDK are tested with the same samples. Those have no actor, id or time.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A folder with backups of several clusters: what is deleted, and what is said about the rest."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

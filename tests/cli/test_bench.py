@@ -1,7 +1,5 @@
 """The code of `gaia bench`, with tiny sizes. Only `make bench` measures."""
 
-from __future__ import annotations
-
 import json
 import re
 import socket

@@ -1,7 +1,5 @@
 """`gaia call` describes services and methods without a cluster."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Commands find a peer that answers, whatever the others do."""
 
-from __future__ import annotations
-
 import asyncio
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """`--credentials`, and what commands say if only one side speaks TLS."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """Options accept the same durations as settings."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.cli.durations import duration_text, parse_duration

@@ -1,7 +1,5 @@
 """The view of `gaia demo`: a panel on a terminal, lines in a file."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import sys

@@ -1,7 +1,5 @@
 """The web pages that `gaia up` and `gaia demo --web` start."""
 
-from __future__ import annotations
-
 import json
 import signal
 import socket

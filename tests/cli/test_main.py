@@ -1,7 +1,5 @@
 """Names of commands, help, errors and exit codes."""
 
-from __future__ import annotations
-
 import os
 import re
 import socket

@@ -1,7 +1,5 @@
 """Tables on terminals of different widths, and in a pipe."""
 
-from __future__ import annotations
-
 import io
 import sys
 

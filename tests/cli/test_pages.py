@@ -19,8 +19,6 @@ The examples of docs/operators/security.md run on a secure cluster, as its opera
 Blocks in other languages are not run. Use `sh` for commands that need a cluster of their own.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import re

@@ -1,7 +1,5 @@
 """`gaia classrooms import` shows what it would change, and repeats safely."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

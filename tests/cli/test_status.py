@@ -1,7 +1,5 @@
 """`gaia status` shows peers that were overloaded."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.cluster.v1 import cluster_pb2
 

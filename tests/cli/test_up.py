@@ -1,7 +1,5 @@
 """`gaia up` as a process: starts a cluster, reports ended peers, and continues with old data."""
 
-from __future__ import annotations
-
 import http.client
 import itertools
 import json

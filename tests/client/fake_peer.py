@@ -1,7 +1,5 @@
 """A scripted peer: a real grpc.aio server on any free port. The test decides its answers."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any, Never, Self

@@ -1,8 +1,6 @@
 """A server comes back at another address under its name. Run by test_names.py, which lets
 /etc/hosts be the file that this program gets. It prints which channels have found the server."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from pathlib import Path

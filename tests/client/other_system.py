@@ -4,8 +4,6 @@ It removes what Python lacks there, and lets files behave as they do there. Then
 records metrics with a spool, and runs a worker until a signal stops it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import fcntl
 import multiprocessing.util  # noqa: F401

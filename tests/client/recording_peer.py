@@ -1,7 +1,5 @@
 """A peer that records the requests of every RPC, for tests of what a caller sends."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from importlib import import_module

@@ -1,7 +1,5 @@
 """An app for a test to kill: `python spooling_app.py ADDRESS DIRECTORY` records metrics."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 

@@ -1,7 +1,5 @@
 """A handler that runs on after the end of its claim loses its slot, up to a bound."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import logging

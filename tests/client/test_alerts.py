@@ -1,7 +1,5 @@
 """The alert listener gets each event once, from any peer, after any failure."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 

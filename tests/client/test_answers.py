@@ -1,7 +1,5 @@
 """Each usual way to report an answer counts it once, or is warned of."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

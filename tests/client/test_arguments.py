@@ -3,8 +3,6 @@
 The cases come from the signatures, so a new method is covered too.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import inspect

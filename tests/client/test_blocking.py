@@ -1,7 +1,5 @@
 """The blocking client has the same methods and types, in any thread, under any loop."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import signal

@@ -1,7 +1,5 @@
 """The metrics buffer flushes in time, keeps undelivered batches, and its counts add up."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 from collections.abc import Iterable

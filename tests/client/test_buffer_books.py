@@ -1,7 +1,5 @@
 """The counters add up at every moment, with random outcomes, closes and restarts."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

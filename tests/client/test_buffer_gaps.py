@@ -1,7 +1,5 @@
 """Buffers report dropped and rejected metrics as missing. Also threads, and a steady clock."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections import Counter

@@ -1,7 +1,5 @@
 """Redirects, retries, request ids, deadlines and errors of calls."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from unittest.mock import AsyncMock, Mock

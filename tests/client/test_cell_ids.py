@@ -1,7 +1,5 @@
 """Ids that name their cell, and what a client without a school does not pay."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from importlib import import_module

@@ -1,7 +1,5 @@
 """Clients of a secure cluster: the credentials file, TLS, and the token in every call."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

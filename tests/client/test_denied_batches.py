@@ -1,7 +1,5 @@
 """Metrics that may not be sent yet wait, hold up no others, and count once."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Addresses that peers name are used only while they lead to the cluster of the given ones."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """A lock for a block renews itself, reports its loss, and is released at the end."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

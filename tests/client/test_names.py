@@ -1,7 +1,5 @@
 """Names of hosts: one that moves to another address, and one that nobody knows."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The typed buffers: each method sends the right metric, and never the pressed key."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 from typing import Any

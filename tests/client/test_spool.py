@@ -1,7 +1,5 @@
 """With a spool, a killed, restarted or offline app delivers its metrics, and each counts once."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import os

@@ -1,7 +1,5 @@
 """Watches of tasks and sessions continue at any peer, and return no change twice."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import aclosing

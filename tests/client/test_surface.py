@@ -1,7 +1,5 @@
 """The public names, and a stub for every public RPC."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.access.v1 import access_pb2
 from gaia.alert.v1 import alert_pb2

@@ -1,7 +1,5 @@
 """The SDK runs on Windows and macOS too, and leaves files that all systems can read."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Waiting for a task: its result, and errors that say what to do next."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import aclosing

@@ -100,7 +100,7 @@ def test_a_wrong_declaration_is_refused():
 async def test_a_second_local_run_is_a_retry():
     calls, store = [], {}
 
-    def read(text: "Unknown") -> Essay:  # noqa: F821 - as under TYPE_CHECKING
+    def read(text: Unknown) -> Essay:  # noqa: F821 - as under TYPE_CHECKING
         calls.append(text)
         current_job().write(text)
         return Essay(Text=text)

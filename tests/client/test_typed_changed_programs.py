@@ -186,11 +186,11 @@ class World:
         except _Suspend:
             advance_clock(self.store)
             return "waits"
-        except (Release, asyncio.CancelledError):
+        except Release, asyncio.CancelledError:
             return "left"
         except Fail:
             return "failed"
-        except (OSError, Retry):
+        except OSError, Retry:
             self._attempt += 1
             self.store["last_error"] = "OSError"
             return "retries"

@@ -6,7 +6,7 @@ import warnings
 from collections import deque
 from collections.abc import Iterable
 from datetime import UTC, date, datetime
-from typing import Annotated, Any, Generic, Literal, NotRequired
+from typing import Annotated, Any, Literal, NotRequired
 
 import pydantic
 import pytest
@@ -46,7 +46,6 @@ from tests.client.test_typed_values import (
     Approved,
     Box,
     Rejected,
-    T,
     as_argument,
     as_result,
     as_step,
@@ -136,7 +135,7 @@ def test_the_loss_of_private_state_gets_a_warning_and_excuses_no_other_loss(way)
 
 
 @dataclasses.dataclass
-class Pair(Generic[T]):
+class Pair[T]:
     first: Approved | PlainCleanup
     second: T
 
@@ -164,7 +163,7 @@ def test_a_result_may_have_more_keys_than_a_typed_dict_that_a_function_defines()
 
     @pydantic.dataclasses.dataclass
     class Job:
-        target: "Local"
+        target: Local
 
     (job := Job(ROOM)).target["more"] = 1
     assert as_result(Job, job) == Job(ROOM)
@@ -435,7 +434,7 @@ def test_the_items_of_a_set_get_no_marks_since_another_process_has_another_order
 
 
 class Topic(BaseModel):
-    parts: list["Topic"] = Field(default_factory=list)
+    parts: list[Topic] = Field(default_factory=list)
 
 
 def test_a_class_may_contain_itself():

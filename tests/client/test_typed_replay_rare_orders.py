@@ -376,7 +376,7 @@ async def test_swapped_arguments_hold_a_run_before_the_turns_of_their_steps():
         if is_new:
             in_background(5, partial(step, "mail", partial(flow.do, "mail")))
         await asyncio.sleep(0 if is_new else 21)
-        await asyncio.gather(*map(mark, range(2), roster))
+        await asyncio.gather(*map(mark, range(2), roster, strict=False))
         await asyncio.sleep(60)
 
     await interrupt(partial(body, "ab", False), (flow := Flow()).store, 30)

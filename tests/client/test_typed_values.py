@@ -13,7 +13,7 @@ from fractions import Fraction
 from http import HTTPStatus
 from ipaddress import IPv4Address
 from pathlib import Path, PurePath
-from typing import Annotated, Any, Generic, NamedTuple, TypeVar
+from typing import Annotated, Any, NamedTuple, TypeVar
 from unittest import mock
 from uuid import UUID
 from zoneinfo import ZoneInfo
@@ -42,12 +42,12 @@ class Detailed(Approved):
     quote: str
 
 
-class Page(BaseModel, Generic[T]):
+class Page[T](BaseModel):
     items: list[T]
 
 
 @dataclasses.dataclass
-class Box(Generic[T]):
+class Box[T]:
     item: T
     notes: Any = None
 

@@ -1,7 +1,5 @@
 """Watches continue at another peer, and their readers see only messages."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import aclosing

@@ -1,7 +1,5 @@
 """The worker claims, reports, renews, stops gracefully, and recovers from a lost session."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 

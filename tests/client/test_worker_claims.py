@@ -4,8 +4,6 @@ Tests named after a complaint cover the worker's part of it. The complaints are 
 from users of other queues: a job ran twice, a result came late or never.
 """
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

@@ -1,7 +1,5 @@
 """A scripted queue of one peer, for tests of the worker."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

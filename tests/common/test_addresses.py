@@ -1,7 +1,5 @@
 """Addresses of peers, as the configuration, the SDK and the command line read them."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.common import addresses

@@ -1,7 +1,5 @@
 """Durations are read and written in one form."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

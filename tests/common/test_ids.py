@@ -1,7 +1,5 @@
 """Ids of a school have one form, and only characters that people can read."""
 
-from __future__ import annotations
-
 import unicodedata
 
 import pytest

@@ -1,7 +1,5 @@
 """Log lines: one per event. No text in them can control a terminal or forge another line."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import json

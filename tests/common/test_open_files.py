@@ -1,7 +1,5 @@
 """The limit of open files is raised, kept from clients in part, and watched."""
 
-from __future__ import annotations
-
 import asyncio
 import resource
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What systemd hears of a peer."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import socket

@@ -3,8 +3,6 @@
 Only the protos decide how an answer is written down, so answers of two releases can be compared.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable, Iterator
 from functools import cache

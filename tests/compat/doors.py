@@ -8,8 +8,6 @@ doors.json      passes, a ticket for a name, printed personal links, the files o
                 and each request and message of `doors_requests.py` with its answer
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -3,8 +3,6 @@
 The tests repeat those in the record, so changes here count from the next release on.
 """
 
-from __future__ import annotations
-
 import base64
 import importlib
 from pathlib import Path

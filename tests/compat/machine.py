@@ -8,8 +8,6 @@ Its text files have PLACES for the folder and the program, which `unpack_machine
 and owners are left out. The operator has edited doors.toml and worker.env.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """The names that peers show to Prometheus."""
 
-from __future__ import annotations
-
 import http.client
 from collections.abc import Iterable
 

@@ -64,8 +64,6 @@ To record a release:
    stored data of every release stays, and so do its rules in apply and the program of `ORACLE`.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -4,8 +4,6 @@ It works in rounds until its input ends, and prints a line of JSON after each. A
 While FILE exists, it rests between rounds. It may use only what the oldest supported release had.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import json

@@ -4,8 +4,6 @@ Two skips are on probation, one in its snapshot and one in its log. Only that ke
 answers. The log also has a long outage that was confirmed, and a wrong skip that was taken back.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from gaia_grpc.testing import Cluster

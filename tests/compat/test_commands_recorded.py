@@ -3,8 +3,6 @@
 Only commands behind a peer's snapshot count: the others are never applied again.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 import pytest

@@ -1,7 +1,5 @@
 """Today's `gaia web` reads the files and passes of each release, and answers as the last did."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.answer.v1.answer_pb2 import Question
 

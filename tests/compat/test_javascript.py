@@ -3,8 +3,6 @@
 A release's own script fills the browser's storage, so that is exactly what the release stored.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import tarfile

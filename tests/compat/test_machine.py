@@ -4,8 +4,6 @@ Its units run by the real clock, as after a long time without power. So the test
 what has no end.
 """
 
-from __future__ import annotations
-
 import http.client
 import json
 import shutil

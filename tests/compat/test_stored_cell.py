@@ -1,7 +1,5 @@
 """The streams that a release stored on NATS JetStream open with the code of today."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

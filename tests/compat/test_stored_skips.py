@@ -1,7 +1,5 @@
 """Skips that a release has put on probation stay so, until an operator decides."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.compat.calls import Peer, differences

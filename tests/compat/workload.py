@@ -5,8 +5,6 @@ Its settings let no timer end soon after the last command. Otherwise answers wou
 long a peer takes to start. The other files `workload_*.py` have more of it.
 """
 
-from __future__ import annotations
-
 import base64
 import threading
 import time

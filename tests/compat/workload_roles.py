@@ -4,8 +4,6 @@ An operator passes every check of ownership, so only these commands put the chec
 hash. A refusal for the role alone never reaches the log; `rights` keeps those, and the reads.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """The part of the workload that came with 0.4.0: sets, codes, holds, own classes and groups."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The part of the workload that came with 0.3.0: rosters, lessons, answers, limits and budgets."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any
 
 import grpc

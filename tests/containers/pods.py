@@ -122,7 +122,7 @@ class Pod:
         assert probes
         try:
             return all(map(self._passes, probes))
-        except (OSError, grpc.RpcError, subprocess.TimeoutExpired):
+        except OSError, grpc.RpcError, subprocess.TimeoutExpired:
             return False
 
     def _passes(self, probe):

@@ -1,7 +1,5 @@
 """The pages for contributors, and the map in each folder's `__init__.py`, agree with the files."""
 
-from __future__ import annotations
-
 import ast
 import re
 

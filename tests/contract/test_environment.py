@@ -1,7 +1,5 @@
 """Any pytest finds its way into `.venv`, and runs the tests that its arguments ask for."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """`ErrorReason` in the contracts has every reason that a client may get."""
 
-from __future__ import annotations
-
 import ast
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The package that `npm pack` makes of js/, as the developer of an app uses it."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

@@ -1,7 +1,5 @@
 """The wheel has what users of the package need."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

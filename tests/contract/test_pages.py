@@ -1,7 +1,5 @@
 """Links, paths, commands and tables of the manual agree with the project."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The protos keep the RPCs, fields and types that clients rely on."""
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The reference says what the protos, the declarations and the SDK's source say."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

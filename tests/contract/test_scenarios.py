@@ -1,7 +1,5 @@
 """The manual names tests that exist, and every scenario, defect and complaint has one."""
 
-from __future__ import annotations
-
 import fnmatch
 import re
 from functools import cache

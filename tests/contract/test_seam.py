@@ -4,8 +4,6 @@ import-linter checks whole layers; this test checks each import by name. tests/s
 scenarios marked `both_logs` show that the interface is sufficient, since they run over another log.
 """
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

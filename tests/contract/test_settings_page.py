@@ -1,7 +1,5 @@
 """The page of settings lacks no setting, key or variable."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import asdict
 

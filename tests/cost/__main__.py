@@ -54,7 +54,7 @@ def _read(path: Path, unit: str) -> Counts:
         counts: Counts = json.loads(path.read_text())[unit]
     except OSError as error:
         sys.exit(f"error: {error}")
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         sys.exit(f"error: {path} has no saved {unit}")
     return counts
 

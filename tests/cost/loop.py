@@ -143,7 +143,7 @@ class Loop(uvloop.Loop):
         try:
             print(json.dumps(response), file=self._scheduler, flush=True)
             return json.loads(self._scheduler.readline())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             os._exit(1)
 
     def _status(self, *, has_run: bool) -> tuple[bool, int | None, bool]:

@@ -28,7 +28,7 @@ def _is_asleep(pid: int) -> bool:
             with open(f"/proc/{pid}/task/{thread}/stat", "rb", buffering=0) as file:
                 if file.read(80).rpartition(b") ")[2][:1] not in (b"S", b"Z"):
                     return False
-    except (FileNotFoundError, ProcessLookupError):  # a thread has just ended
+    except FileNotFoundError, ProcessLookupError:  # a thread has just ended
         return False
     return True
 
@@ -77,7 +77,7 @@ class Scheduler(ExitStack):
     def _receive(self, process: ServerProcess) -> Any:
         try:
             return json.loads(self._connections[process.pid].readline())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             raise MeasurementError(f"{process.node_id} failed\n{process.log_tail()}") from None
 
     def run_to_checkpoint(self, process: ServerProcess) -> None:

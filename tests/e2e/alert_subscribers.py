@@ -1,7 +1,5 @@
 """Subscribers for tests of alerts: one changes its peer, one never reads."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import AsyncIterator, Iterable

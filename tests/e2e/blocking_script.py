@@ -1,7 +1,5 @@
 """A script without asyncio, for test_workers.py: `python blocking_script.py CLUSTER`."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -5,8 +5,6 @@ then claims and completes one task after the other until there is none. It write
 outcome to FILE. If an outcome is unknown, it repeats the same request at another peer.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import random

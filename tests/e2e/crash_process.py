@@ -1,7 +1,5 @@
 """A worker that exits with 66 when it starts a task: `crash_process.py CLUSTER NAME`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

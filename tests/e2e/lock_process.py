@@ -3,8 +3,6 @@
 A test can pause it. It prints its token, and in the end the error of the SDK.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 

@@ -1,7 +1,5 @@
 """Helpers for several end-to-end tests."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from asyncio.subprocess import PIPE, Process

@@ -1,7 +1,5 @@
 """Peers whose client addresses change, and commands that know only one of them."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

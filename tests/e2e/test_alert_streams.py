@@ -1,7 +1,5 @@
 """Alert streams on real peers: each event comes once, and slow readers harm nobody."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import os

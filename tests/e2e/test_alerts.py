@@ -1,7 +1,5 @@
 """Alerts on real peers: raised once, and received once by everyone, after any failure."""
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Backups of a running cluster, restored as a new cluster or after the loss of a majority."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from pathlib import Path

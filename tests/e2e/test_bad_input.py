@@ -1,7 +1,5 @@
 """Wrong input on the wire gets an error with the right code, and the peer continues."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import grpc

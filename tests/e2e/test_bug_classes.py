@@ -6,8 +6,6 @@
 - B30 (NATS 8519): a peer is stuck, but reports that it is healthy.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

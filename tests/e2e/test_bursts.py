@@ -1,7 +1,5 @@
 """A thousand completions at the same time: none is lost, even if the leader dies."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import AsyncExitStack
 

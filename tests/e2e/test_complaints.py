@@ -3,8 +3,6 @@
 test_workers.py has the late result of a paused worker. tests/client has the SDK's part.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import time

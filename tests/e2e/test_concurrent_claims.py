@@ -1,7 +1,5 @@
 """Ten processes race for fifty tasks, while the leader is killed and answers are late."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from asyncio.subprocess import PIPE, Process

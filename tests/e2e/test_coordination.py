@@ -3,8 +3,6 @@
 tests/services/test_true_times.py and tests/client/test_heartbeats.py have the real ones.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -3,8 +3,6 @@
 tests/state/test_original_defects.py has those that need only one state machine.
 """
 
-from __future__ import annotations
-
 import asyncio
 import importlib
 import subprocess

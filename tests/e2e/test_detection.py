@@ -3,8 +3,6 @@
 The order in which metrics arrive does not matter. `GAIA_LONG=1` uses 1,000 traces of each kind.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import time

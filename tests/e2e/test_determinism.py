@@ -6,8 +6,6 @@ and at the end. In between, the leader changes, and with it the clock behind log
 replays the whole log.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import AsyncIterator, Callable

@@ -1,7 +1,5 @@
 """No acknowledged write is ever lost or applied twice."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 

@@ -6,8 +6,6 @@ The audit compares all that the cluster holds with what was planned. The classes
 than real ones, or in real time with `GAIA_LONG=1`. In CI, leaders die only in a smaller class.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """Real peers whose log is on a real NATS server. `tests/chaos` has the faults of three servers."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Machines found a secure cluster, join it, and go on after a reboot: one command each."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Leaders, quorums, and what each peer reports about them, on real peers."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextlib import aclosing

@@ -1,7 +1,5 @@
 """T8 on real peers: a lock has one holder at a time, in order, even if peers or holders fail."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import time

@@ -1,7 +1,5 @@
 """A peer that was set up by hand, from the shipped files, loses its disk."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """Members join and leave under load, on real processes."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

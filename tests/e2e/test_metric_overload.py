@@ -1,7 +1,5 @@
 """With far more metrics than the peers can accept, raft, tasks and sessions work as before."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time

@@ -1,7 +1,5 @@
 """The SDK's buffer on real peers: M2 (full flushes, outage, retry) and M7 (timer)."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from pathlib import Path

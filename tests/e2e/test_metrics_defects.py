@@ -3,8 +3,6 @@
 They concern metrics on their way and in their windows; 17 also concerns subscribers.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import threading

@@ -1,7 +1,5 @@
 """Edge cases of metrics: windows, clocks, repeats, orders of arrival, rejected values."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import random

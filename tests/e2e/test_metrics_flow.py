@@ -3,8 +3,6 @@
 M2 and M7 (the buffer) are in test_metrics_buffering.py, the edges in test_metrics_edges.py.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import statistics

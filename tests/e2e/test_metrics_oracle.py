@@ -5,8 +5,6 @@ clocks. Leaders change in the middle. The answer says where the cluster has plac
 (`time_shift_ms`). If a failover lost the first answer, a metric with a type of its own shows it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import os

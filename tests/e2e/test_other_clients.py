@@ -1,7 +1,5 @@
 """Clients that share no code with this project: Node.js, Java, and `buf curl`."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import json

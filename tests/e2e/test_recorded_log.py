@@ -5,8 +5,6 @@ The test reads the file by itself, without the product's reader, to know the exp
 concurrently.
 """
 
-from __future__ import annotations
-
 import asyncio
 import csv
 import gzip

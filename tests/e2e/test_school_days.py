@@ -1,7 +1,5 @@
 """What a school does with a secure cluster, with the commands that it types."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

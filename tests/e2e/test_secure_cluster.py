@@ -1,7 +1,5 @@
 """Three secure peers as processes: they survive what open ones survive."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Peers on a slow line: a large batch holds up no other write, and costs no leader its office."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from asyncio.subprocess import PIPE

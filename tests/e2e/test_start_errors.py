@@ -1,7 +1,5 @@
 """If a peer can't start, it prints one line on stderr and exits with an error; it never hangs."""
 
-from __future__ import annotations
-
 import socket
 import sqlite3
 import subprocess

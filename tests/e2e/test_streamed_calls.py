@@ -1,7 +1,5 @@
 """Streams of calls to real peers that stop, pause and die."""
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import time

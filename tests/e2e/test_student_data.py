@@ -1,7 +1,5 @@
 """Deletes the data of one student on real peers, from the state and from every disk."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

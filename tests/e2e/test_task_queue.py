@@ -4,8 +4,6 @@ test_concurrent_claims.py has T3 with several processes, test_locks.py has T8, a
 tests/services/test_true_times.py has T5 with its real time of ten minutes.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

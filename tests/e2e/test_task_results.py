@@ -1,7 +1,5 @@
 """Callers wait for results on real peers, with failures, deadlines and dependencies."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import AsyncExitStack

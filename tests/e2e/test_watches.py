@@ -1,11 +1,8 @@
 """A watcher sees every task reach its end, although the peers that it watches are killed."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable
 from contextlib import asynccontextmanager
-from typing import TypeVar
 
 import pytest
 from gaia.session.v1 import session_pb2
@@ -19,7 +16,6 @@ from tests.e2e.support import live_session
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import PATIENT
 
-Result = TypeVar("Result")
 TaskWatch = StateWatch[task_pb2.WatchTasksRequest, task_pb2.WatchTasksResponse]
 TASK_TYPE = "roam"
 
@@ -73,7 +69,7 @@ class Watcher:
         return sum(task.state == done for task in self.held.values())
 
 
-async def persist(call: Awaitable[Result]) -> Result | None:
+async def persist[Result](call: Awaitable[Result]) -> Result | None:
     """Returns the answer, or None if the cluster has none."""
     try:
         return await call

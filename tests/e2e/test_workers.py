@@ -1,7 +1,5 @@
 """Workers in their own processes lose no task and complete none twice; also a blocking script."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

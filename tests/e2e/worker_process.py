@@ -3,8 +3,6 @@
 It works until SIGTERM, then prints its counters as JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import json

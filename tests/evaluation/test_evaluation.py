@@ -1,7 +1,5 @@
 """Judging and fitting: labels, weights, the school's own fit, and a replay like the offline run."""
 
-from __future__ import annotations
-
 import gzip
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Numbers are read as they were meant, or refused."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import InvalidArgumentError

@@ -1,7 +1,5 @@
 """Sets of questions come from tables, Kahoot's workbook and GIFT, and go back into a table."""
 
-from __future__ import annotations
-
 import gzip
 
 import pytest

@@ -1,7 +1,5 @@
 """Times are read as they were meant, or refused."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

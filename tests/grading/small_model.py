@@ -1,7 +1,5 @@
 """SmolLM2-135M-Instruct (Apache 2.0) as a file for llama.cpp, which reads only GGUF."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`gaia worker`: a module of the user's, signals, and what it says if it can't start."""
 
-from __future__ import annotations
-
 import signal
 import sys
 from contextlib import aclosing

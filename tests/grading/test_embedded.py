@@ -1,7 +1,5 @@
 """The embedded grader. All answers here are invented, and their marks are model-labelled."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """A budget, a limit and a pause hold on both engines, while worker processes are killed."""
 
-from __future__ import annotations
-
 import threading
 from collections import Counter
 from dataclasses import replace

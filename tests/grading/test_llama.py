@@ -1,7 +1,5 @@
 """`make llama`: both SDKs grade through a real llama.cpp server. It tests the wiring, not marks."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Language models as graders, by both SDKs, on a real cluster and against the stand-in."""
 
-from __future__ import annotations
-
 import itertools
 import logging
 import threading

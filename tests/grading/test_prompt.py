@@ -1,7 +1,5 @@
 """What a model is asked, and which of its replies and hints are used."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Each reply of the table of providers' replies, through both SDKs."""
 
-from __future__ import annotations
-
 import json
 import threading
 from contextlib import aclosing

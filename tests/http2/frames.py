@@ -1,7 +1,5 @@
 """Frames of HTTP/2 by hand (RFC 9113), for what no sound client or server would send."""
 
-from __future__ import annotations
-
 import asyncio
 import struct
 from contextlib import asynccontextmanager, suppress

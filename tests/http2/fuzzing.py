@@ -1,7 +1,5 @@
 """A server's and a client's end of a connection as targets for fuzzing, without a network."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import socket

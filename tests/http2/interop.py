@@ -5,8 +5,6 @@ other languages need no generated code. A request begins with the sizes of the r
 wants, and zeros fill it up: `b"31415 9\\0\\0\\0"`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import asynccontextmanager
 

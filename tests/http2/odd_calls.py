@@ -1,7 +1,5 @@
 """Unusual and faulty forms of one EnqueueTask, written frame by frame."""
 
-from __future__ import annotations
-
 import gzip
 import zlib
 from itertools import pairwise

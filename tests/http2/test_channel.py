@@ -1,7 +1,5 @@
 """A channel against servers that stop, pause or misbehave, and a server that stops."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import socket

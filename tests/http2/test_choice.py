@@ -1,7 +1,5 @@
 """The choice of a transport, and a secure cluster with peers of both."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -3,8 +3,6 @@
 `-rP` shows the figures. It needs Linux, and 2,500 open files.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import os
@@ -105,7 +103,7 @@ async def test_many_handshakes_at_once_cost_no_leadership_and_under_100_kb_each(
         began_s = loop.time()
         for session, wire in zip(sessions, wires, strict=True):
             wire.send(session.output())
-        await asyncio.gather(*map(finish, sessions, wires))
+        await asyncio.gather(*map(finish, sessions, wires, strict=False))
         took_s, each = loop.time() - began_s, (memory(cluster, leader) - before) / HANDSHAKES
     report(f"{HANDSHAKES:,} handshakes took {took_s:.1f} s, and {each / 1_000:.0f} kB each")
     assert each < 100_000

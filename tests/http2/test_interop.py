@@ -1,7 +1,5 @@
 """gRPC's interoperability cases, between the clients and servers of both transports."""
 
-from __future__ import annotations
-
 import asyncio
 
 import grpc

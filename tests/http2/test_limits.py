@@ -3,8 +3,6 @@
 test_floods.py tries the real values on real peers.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import gc

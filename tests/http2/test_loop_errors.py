@@ -1,7 +1,5 @@
 """A test fails for the errors of its own loop, and not for what an earlier test left in gRPC."""
 
-from __future__ import annotations
-
 import asyncio
 
 import grpc

@@ -3,8 +3,6 @@
 A test takes the product's options, and gives one a value whose effect gRPC's default can't have.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import queue

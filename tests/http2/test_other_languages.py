@@ -4,8 +4,6 @@ Debian has what Go and Java need: golang-go, golang-google-grpc-dev, default-jdk
 libgrpc-java, libnetty-java and libperfmark-java.
 """
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

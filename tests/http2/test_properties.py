@@ -3,8 +3,6 @@
 Each run draws the same inputs. GAIA_LONG=1 draws more and new ones, and `make fuzz` searches.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import itertools
@@ -62,7 +60,7 @@ def run():
 @EXAMPLES
 @given(st.lists(METHOD, min_size=3, max_size=3), st.lists(EITHER, max_size=8), CUTS)
 def test_a_server_bears_any_frames(run, methods, frames, places):
-    opened = map(f.request, f.numbers(3), methods, [fuzzing.OPTIONS] * 3)
+    opened = map(f.request, f.numbers(3), methods, [fuzzing.OPTIONS] * 3, strict=False)
     assert run(fuzzing.to_server, cut(b"".join([*opened, *frames]), places)) <= methods.count(
         "Hang"
     )

@@ -1,7 +1,5 @@
 """Both transports give an odd call the same code and effect, but for the listed differences."""
 
-from __future__ import annotations
-
 import random
 from contextlib import AsyncExitStack
 

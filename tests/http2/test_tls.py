@@ -1,7 +1,5 @@
 """TLS of the transport nghttp2. tests/server and tests/transport have that of whole peers."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import os

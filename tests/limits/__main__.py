@@ -7,8 +7,6 @@ reached new code stay in .cache/fuzz, so the next run begins where this one has 
 `ONLY` selects `readers` (file parsers), `doors` (HTTP endpoints of `gaia web`) or `http2`.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import random

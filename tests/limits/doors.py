@@ -4,8 +4,6 @@ An input is the query, lines of headers, an empty line, and the body. The path i
 caller is an operator, so no input reaches a call that makes the peer connect to something.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import json

@@ -1,7 +1,5 @@
 """Changes a valid input word by word, so that it still reaches the code behind a parser."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

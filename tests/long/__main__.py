@@ -3,8 +3,6 @@
 Without an option, it forgets all results and runs every part.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess
@@ -36,7 +34,7 @@ def current_commit(root: Path) -> str:
     command = ["git", "describe", "--always", "--dirty", "--abbrev=8", "--exclude=*"]
     try:
         return subprocess.check_output(command, cwd=root, text=True).strip()
-    except (OSError, subprocess.CalledProcessError):  # an archive of the source has no history
+    except OSError, subprocess.CalledProcessError:  # an archive of the source has no history
         return "unknown"
 
 

@@ -5,8 +5,6 @@ a slash. To split a part, put a new one before it, with some of its files. The t
 in one process, so no part is shorter than its longest file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from fnmatch import fnmatchcase
 from pathlib import Path

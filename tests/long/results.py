@@ -1,7 +1,5 @@
 """Keeps the last result of each part in a folder, and shows them as a table."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass

@@ -12,8 +12,6 @@ With `--in` or `--since`, it breaks the chosen lines mechanically (see `mechanic
 the mutants that no test notices. It exits with 1 if there are any, and with 2 after an error.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

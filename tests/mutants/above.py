@@ -1,7 +1,5 @@
 """Deliberate bugs in the state machine and in the services."""
 
-from __future__ import annotations
-
 from tests.mutants.catalogue import Mutant
 
 MACHINE = "gaia_grpc/state/machine.py"

@@ -1,7 +1,5 @@
 """Deliberate bugs in streamed and merged calls, and in the end of their outcomes."""
 
-from __future__ import annotations
-
 from tests.mutants.catalogue import Mutant
 
 SERIES = "gaia_grpc/state/requests/series.py"

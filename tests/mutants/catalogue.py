@@ -5,8 +5,6 @@ that must fail with it. The old text must be in the file exactly once. A test ch
 change of the code updates its mutants too.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import cache

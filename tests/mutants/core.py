@@ -1,7 +1,5 @@
 """Deliberate bugs in `gaia_grpc/raft`."""
 
-from __future__ import annotations
-
 from tests.mutants.catalogue import Mutant
 
 CORE = "gaia_grpc/raft/core.py"

@@ -1,7 +1,5 @@
 """Deliberate bugs in `gaia_grpc/storage`, and in the thread that writes."""
 
-from __future__ import annotations
-
 from tests.mutants.catalogue import Mutant
 
 SQLITE_LOG = "gaia_grpc/storage/sqlite_log.py"

@@ -1,7 +1,5 @@
 """Deliberate bugs in `gaia_grpc/node`: time, disks, snapshots, identity, members, routing."""
 
-from __future__ import annotations
-
 from tests.mutants.catalogue import Mutant
 
 CLOCK = "gaia_grpc/node/clock.py"

@@ -1,7 +1,5 @@
 """Applies mutants, one at a time, in temporary copies of the project and runs their tests."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

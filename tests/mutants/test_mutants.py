@@ -1,7 +1,5 @@
 """The list of mutants is complete and fits the code; tests notice those of the core."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

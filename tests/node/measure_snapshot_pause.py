@@ -6,8 +6,6 @@ another one over its state. Each turn of the loop is measured, in wall time and 
 loop's thread. On a busy machine only the CPU time shows the cost of the code.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import gc

@@ -1,7 +1,5 @@
 """Peers always compare their states; one that differs stops."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An applier whose entries are replaced by a snapshot, or by another leader's log."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """After a long full collection, the objects that it visited are left out of later ones."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import sys

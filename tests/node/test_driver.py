@@ -1,7 +1,5 @@
 """The driver: one log, seen from any peer, through lost leaders, cut links and restarts."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import replace

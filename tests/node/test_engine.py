@@ -1,7 +1,5 @@
 """The loop of one peer: log time and limits."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The end of a peer (by a full or failed disk, a bug, a stop), and the errors of its callers."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A disk that is full while a snapshot is written."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import os

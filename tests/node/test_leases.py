@@ -3,8 +3,6 @@
 Real drivers and directories; the test controls clocks and disks.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextlib import suppress

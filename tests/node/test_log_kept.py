@@ -1,7 +1,5 @@
 """The log in memory behind a snapshot: as much as somebody needs, and no more."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 from pathlib import Path

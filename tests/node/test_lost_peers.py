@@ -1,7 +1,5 @@
 """A member that does not answer raises an operational alert, until it answers again."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from gaia.alert.v1 import alert_pb2

@@ -1,7 +1,5 @@
 """The outbox drops a frame only if the next one contains the same news."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """The independent parts of the driver: topics, clock, writer."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

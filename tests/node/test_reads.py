@@ -5,8 +5,6 @@ value that was acknowledged before it began, and at most the last one that was s
 ended. If one read ended before another began, on any peers, the second returns no smaller value.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from dataclasses import dataclass

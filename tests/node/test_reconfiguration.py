@@ -1,7 +1,5 @@
 """Members join and leave while the cluster works (thesis 4)."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from functools import partial

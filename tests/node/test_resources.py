@@ -1,7 +1,5 @@
 """What a peer says about its disk and memory."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from gaia_grpc.node.resources import measure, write_times_ms

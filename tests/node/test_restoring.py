@@ -1,7 +1,5 @@
 """Restoring the state from a snapshot, while the peer has other work."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import threading

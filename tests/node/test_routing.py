@@ -1,7 +1,5 @@
 """The way of calls when leaders change, and the final error of the caller."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import suppress

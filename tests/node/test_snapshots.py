@@ -1,7 +1,5 @@
 """Snapshots of one peer, and snapshots for a peer that lags."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import hashlib

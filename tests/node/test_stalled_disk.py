@@ -1,7 +1,5 @@
 """A disk that hangs reports no error, so its peer has to notice by itself."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import AsyncIterator, Sequence

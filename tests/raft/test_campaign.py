@@ -1,7 +1,5 @@
 """A founder starts an election without waiting, and disturbs no leader."""
 
-from __future__ import annotations
-
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.raft.messages import Envelope, PreVoteRequest, VoteRequest
 from gaia_grpc.raft.node import RaftNode

@@ -1,7 +1,5 @@
 """Settings that a core refuses."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

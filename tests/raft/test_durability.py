@@ -1,7 +1,5 @@
 """The record of writes: which entries a completion covers, and which messages wait for it."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import InvariantError

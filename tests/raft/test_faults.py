@@ -3,8 +3,6 @@
 `tests/mutants/catalogue.py` describes the classes.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import InvariantError

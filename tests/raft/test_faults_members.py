@@ -1,7 +1,5 @@
 """Unsafe changes of the members (class B25), and transfers during such changes."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import (

@@ -1,7 +1,5 @@
 """Snapshots that do not fit the log (class B20), and writes beside a snapshot (B30, B31)."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import InvariantError

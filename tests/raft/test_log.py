@@ -1,7 +1,5 @@
 """RaftLog compared with a plain list, and the changes that it refuses."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

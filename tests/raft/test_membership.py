@@ -1,7 +1,5 @@
 """The configurations of a log, compared with a plain dictionary."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """The public face of the core: inputs, effects and status beyond the paper and the traces."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import InvariantError, NotLeaderError

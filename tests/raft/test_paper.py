@@ -3,8 +3,6 @@
 `Cluster` keeps every message until it is delivered and every write until it is persisted.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import InvariantError, NotLeaderError

@@ -3,8 +3,6 @@
 Section 6 of the paper describes joint consensus instead; what both share is cited from section 6.
 """
 
-from __future__ import annotations
-
 from itertools import chain, combinations
 
 import pytest

@@ -1,7 +1,5 @@
 """Section 7 of the Raft paper (log compaction), one test a sentence. Figure 13 is its message."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import InvariantError

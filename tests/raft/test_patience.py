@@ -1,7 +1,5 @@
 """A leader that is slow now and then keeps its office, and a dead one still loses it."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

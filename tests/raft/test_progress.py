@@ -1,7 +1,5 @@
 """A leader's view of a follower: which answers it accepts."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Majority arithmetic, compared with a search over all numbers."""
 
-from __future__ import annotations
-
 from hypothesis import given
 from hypothesis import strategies as st
 

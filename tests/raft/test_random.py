@@ -5,8 +5,6 @@ run mixes compaction, installs, joins, removals, crashes, cuts and transfers. It
 repeats and loses messages. The checks keep records of their own.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest
@@ -135,7 +133,7 @@ class Run:
                 node.transfer(random.choice(names(5)))
             if random.random() < 0.005:
                 node.step_down()
-        except (NotLeaderError, ConfigurationRefusedError, InvalidArgumentError):
+        except NotLeaderError, ConfigurationRefusedError, InvalidArgumentError:
             pass
 
     def changed(self, leader: Peer) -> bytes:

@@ -1,7 +1,5 @@
 """Elections between candidates that start at the same moment (5.2)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

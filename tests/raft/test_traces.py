@@ -10,8 +10,6 @@ A trace has a command, then `----`, then the output. Some lines of the output:
     ..., then 1 messages                            one message leaves only after that write
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Writes docs/reference/, the service config and the help of `gaia call`."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import sys

@@ -1,7 +1,5 @@
 """Shows the descriptions of the RPCs as Markdown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Collects the description of each RPC from the comments in the protos and from its declaration."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import asdict, replace

@@ -1,7 +1,5 @@
 """Shows the SDK's public names as Markdown. It reads the source, so no code runs."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Collection, Iterator

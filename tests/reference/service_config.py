@@ -1,7 +1,5 @@
 """Makes gRPC's service config, protos/service_config.json, from the declarations of the RPCs."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

@@ -1,7 +1,5 @@
 """The page of all settings: those of a cluster, the configuration of a peer, and variables."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ Runs the tests, benchmarks and commands behind the targets. Exits with 1 if a ta
 not shown.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from datetime import UTC, datetime

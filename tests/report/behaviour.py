@@ -1,7 +1,5 @@
 """What the cluster must do, by subject. Each sentence is shown by tests on real peers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from tests.report.target import Target

@@ -1,7 +1,5 @@
 """Values that must be reached. `make bench` measures them, or a test that holds a whole class."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from tests.report.target import Target

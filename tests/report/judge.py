@@ -1,7 +1,5 @@
 """Compares what was measured with the targets."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

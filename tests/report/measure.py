@@ -1,7 +1,5 @@
 """Runs the tests, the benchmarks and the commands that the targets name."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

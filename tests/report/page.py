@@ -1,7 +1,5 @@
 """Writes the report as Markdown and as HTML."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

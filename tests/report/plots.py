@@ -1,7 +1,5 @@
 """Plots as SVG, in the text's colour, so that they fit light and dark pages."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from html import escape

@@ -1,7 +1,5 @@
 """One sentence that must hold, and what shows that it does."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -1,7 +1,5 @@
 """Every target has a proof that exists, and the report says where one is missed."""
 
-from __future__ import annotations
-
 from fnmatch import fnmatch
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The classes of a school are read from the exports of its information system."""
 
-from __future__ import annotations
-
 import shutil
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Peers join and leave on real ports, and get their state as a snapshot over gRPC."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """`gaia serve` as a process: READY, SIGTERM, and one line for each error at the start."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -1,7 +1,5 @@
 """`gaia serve --secure` creates a cluster of one, and `gaia serve` alone goes on with it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """One peer, and three of them, with real disks, ports and consensus in this process."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import gc

@@ -1,7 +1,5 @@
 """Secure peers: their data directories have a folder `tls/`, and both ports speak TLS."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The server that accepts many calls at once. It relies on private methods of grpcio."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import time

@@ -1,7 +1,5 @@
 """Three secure peers with their disks: a revoked token works at none, and no disk has a token."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
 from pathlib import Path

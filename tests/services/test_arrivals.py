@@ -1,7 +1,5 @@
 """The lanes in which calls wait to begin, by a clock that the tests set."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """A secure peer writes down who called what."""
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import json

@@ -1,7 +1,5 @@
 """Calls that travel together: each has its own result, as if it had come alone."""
 
-from __future__ import annotations
-
 import asyncio
 import uuid
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """Binding of a port, by all addresses of its name."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import AsyncIterator, Iterator

@@ -1,7 +1,5 @@
 """The directory of cells: each cell is a served peer with a log of its own."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """The client port: malformed requests, errors, deadlines, health, reflection and shutdown."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

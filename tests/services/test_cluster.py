@@ -1,7 +1,5 @@
 """ClusterService over the real state machine."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import replace
 from typing import Any

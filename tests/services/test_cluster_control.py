@@ -1,7 +1,5 @@
 """ClusterService: the RPCs that operate the embedded log."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import grpc

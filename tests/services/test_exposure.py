@@ -3,8 +3,6 @@
 Only the decision: no test opens a socket there.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

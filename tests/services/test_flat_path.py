@@ -1,7 +1,5 @@
 """Small calls of plain stubs: they share commands and need no task, and each is its own call."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """A peer whose backlog is full, as plain stubs, streams and the SDK meet it."""
 
-from __future__ import annotations
-
 import asyncio
 from types import SimpleNamespace
 from unittest.mock import AsyncMock

@@ -1,7 +1,5 @@
 """GetHistory over the real state machine."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import grpc

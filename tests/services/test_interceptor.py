@@ -1,7 +1,5 @@
 """The interceptor on a real server: all kinds of handlers, errors, limits, deadlines, shutdown."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """JoinPeer and join tokens, at a secure client port."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import grpc

@@ -1,7 +1,5 @@
 """Each peer remembers when it has last seen a token."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """More metrics than a peer can take: rejected with a retry time, read later, or sampled."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from typing import Any

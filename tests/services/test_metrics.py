@@ -1,7 +1,5 @@
 """MetricsService over the real state machine."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from typing import Any

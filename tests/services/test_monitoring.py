@@ -1,7 +1,5 @@
 """The page /metrics: what it tells Prometheus, and whom it tells anything."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import ssl

@@ -1,7 +1,5 @@
 """Policies, deadlines and dependencies of tasks, and the messages for invalid ones."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import grpc

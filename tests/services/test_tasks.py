@@ -1,7 +1,5 @@
 """TaskService over the real state machine."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

@@ -3,8 +3,6 @@
 tests/e2e runs the same scenarios on real processes, with shorter times.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 import grpc

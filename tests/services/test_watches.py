@@ -1,7 +1,5 @@
 """WatchTasks, WatchSessions and ExplainAssignment through the client port."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

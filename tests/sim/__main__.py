@@ -4,8 +4,6 @@ It counts simulated events, such as `crashes 310 in 49 seeds`, which are not fai
 follows, with a command for each failed seed. A run also fails if some kind of fault never occurred.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

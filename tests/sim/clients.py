@@ -1,7 +1,5 @@
 """Clients with sessions. They repeat unanswered requests, and check that reads are current."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Partitions of all kinds, and their end."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from gaia_grpc.raft.types import NodeId

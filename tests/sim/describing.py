@@ -1,7 +1,5 @@
 """Messages in one line, for traces."""
 
-from __future__ import annotations
-
 from gaia_grpc.raft.messages import AppendRequest, AppendResponse, Envelope, SnapshotRequest
 
 

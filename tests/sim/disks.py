@@ -1,7 +1,5 @@
 """The disks of the peers: writes, snapshots of the own state, and faults."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from gaia_grpc.errors import StorageFailedError, StorageFullError

@@ -1,7 +1,5 @@
 """Identities: a member is a name with its data directory. `n4.2` is the second one of n4."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import lru_cache

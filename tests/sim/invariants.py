@@ -4,8 +4,6 @@ Disks are counted by identity. A wiped machine holds nothing; the data of its pr
 counts, because it was durable when it was counted.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from functools import lru_cache

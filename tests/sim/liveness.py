@@ -3,8 +3,6 @@
 A peer stands for its streams and waits: it has each entry in time, or knows that it does not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ It has counters behind sessions (thesis 6.3). Each request of a session has a se
 answer is kept, so that it may be sent again. Sessions expire by the log's own time.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from bisect import bisect_right

@@ -5,8 +5,6 @@ provider has outages, and log time skips. The checks look from the provider's si
 arrive when, and what it bills. A second peer, restored again and again, must agree on each entry.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections import Counter
 from collections.abc import Callable

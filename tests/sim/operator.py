@@ -1,7 +1,5 @@
 """A random operator: adds, promotes, removes and replaces machines while all else goes on."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from gaia_grpc.errors import ConfigurationRefusedError, NotLeaderError
@@ -151,7 +149,7 @@ class Operator:
         after = Membership(members.voters[2:], members.learners)
         try:
             leader.node.propose_configuration(after.encode())
-        except (NotLeaderError, ConfigurationRefusedError):
+        except NotLeaderError, ConfigurationRefusedError:
             self._world.counts["changes_refused"] += 1
         else:
             require(False, f"{membership(leader.node.configuration)} became {after} at once")

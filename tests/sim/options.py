@@ -1,7 +1,5 @@
 """The options that a seed draws before the run; many of its rates are zero."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from random import Random
 

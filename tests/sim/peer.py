@@ -5,8 +5,6 @@ part of a transaction, and done later. The state is replaced after the write of 
 are applied after such a replacement.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Runs seeds, in several processes if asked to, and reports the results."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import subprocess

@@ -10,8 +10,6 @@ and demands progress. Then it heals the rest.
     machine.py      the state, and the oracle     invariants.py  rules that must always hold
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter, deque
 from dataclasses import asdict
@@ -284,7 +282,7 @@ class Simulation:
         if others:
             try:
                 peer.node.transfer(self.random.choice(others))
-            except (NotLeaderError, InvalidArgumentError):
+            except NotLeaderError, InvalidArgumentError:
                 return
             self.counts["handovers"] += 1
 

@@ -10,8 +10,6 @@ counts if it fails within the CPU time, and passes without the bug. The exit cod
 is found.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

@@ -3,8 +3,6 @@
 `make sim ONLY=core SEEDS=n` runs more of them; `SEED=k` runs one and shows its events.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable

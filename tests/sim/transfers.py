@@ -5,8 +5,6 @@ newest snapshot is sent. The receiver continues where an earlier transfer ended.
 core comes with the last chunk and may be late. The sender's core gets one report at the end.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -104,7 +102,7 @@ class Transfers:
             if transfer.incoming is None:
                 return None if self._open(transfer, receiver) else False
             return self._chunk(transfer, receiver)
-        except (StorageDamagedError, NotFoundError, StorageFullError):
+        except StorageDamagedError, NotFoundError, StorageFullError:
             return False
         except StorageFailedError:
             world.crash(receiver)

@@ -168,7 +168,7 @@ class Users:
         while True:
             try:
                 return await call()
-            except (ResourceExhaustedError, OverloadedError, UnavailableError, OutcomeUnknownError):
+            except ResourceExhaustedError, OverloadedError, UnavailableError, OutcomeUnknownError:
                 self.counts["timeouts"] += 1
                 await asyncio.sleep(1)
 

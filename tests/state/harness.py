@@ -1,7 +1,5 @@
 """A state machine with its own log, for tests: commands by name, log time by hand."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from gaia.cluster.v1 import cluster_pb2

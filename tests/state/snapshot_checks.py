@@ -1,7 +1,5 @@
 """Compares snapshots and restored machines with the original ones, over any log."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from typing import Any

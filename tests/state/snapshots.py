@@ -3,8 +3,6 @@
 As a program it prints digests of snapshots. The output must not depend on the hash seed.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from dataclasses import dataclass

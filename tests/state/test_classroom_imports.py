@@ -1,7 +1,5 @@
 """An import changes all classrooms or none, and a deleted classroom leaves nothing to inherit."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

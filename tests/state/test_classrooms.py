@@ -1,7 +1,5 @@
 """Classrooms through the machine: whole rosters, limits, pages, and snapshots of them."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

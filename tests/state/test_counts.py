@@ -1,7 +1,5 @@
 """The counts for monitoring agree with the lists that clients read."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 

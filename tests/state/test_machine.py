@@ -1,7 +1,5 @@
 """The machine itself: order, log time, the chain hash, and errors that stop a peer."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

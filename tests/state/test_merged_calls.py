@@ -1,7 +1,5 @@
 """Merged calls are commands of their own, and receipts end the outcomes of numbered ones."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from typing import Any

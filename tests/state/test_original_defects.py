@@ -3,8 +3,6 @@
 Those that need real peers are in tests/e2e/test_defects.py.
 """
 
-from __future__ import annotations
-
 import pytest
 from gaia.command.v1 import command_pb2
 from gaia.session.v1 import session_pb2

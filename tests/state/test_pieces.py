@@ -1,7 +1,5 @@
 """A large command arrives in pieces, and is applied once, by the last of them."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

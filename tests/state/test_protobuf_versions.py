@@ -5,8 +5,6 @@ different versions. Protobuf promises no such thing, so each new version is trie
 downloaded in every run. `GAIA_LONG=1` tries all versions.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Repeated requests: the first final outcome is stored and returned again."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

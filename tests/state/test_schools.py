@@ -1,7 +1,5 @@
 """Schools through the machine: who is served, who is refused, and snapshots of them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Two schools whose exports both count from 1."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

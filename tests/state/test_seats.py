@@ -1,7 +1,5 @@
 """Seating plans: who may see them, what they survive, and how they go."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.state.base.commands import TERM_LEVEL

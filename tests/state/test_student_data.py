@@ -3,8 +3,6 @@
 Streams of alerts get neither gaps nor duplicates.
 """
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

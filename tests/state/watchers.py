@@ -1,7 +1,5 @@
 """Watchers of a machine for tests: they apply the messages as a client would."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from gaia.command.v1 import query_pb2

@@ -4,8 +4,6 @@ The replay writes to `MemoryFiles`, whose crash model then decides which data a 
 leave. So SQLite's own journal is tested under the same model as our files (ALICE, OSDI'14).
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The life of a log with snapshots, in small steps, for every storage and many crashes."""
 
-from __future__ import annotations
-
 import hashlib
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A backup is complete or does not exist, and damage is noticed."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Compaction in steps: how much each one removes, and that disk space is freed."""
 
-from __future__ import annotations
-
 import sqlite3
 from pathlib import Path
 

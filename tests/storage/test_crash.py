@@ -4,8 +4,6 @@
 has returned; a peer acknowledges at that moment.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -6,8 +6,6 @@ of them. The remaining files depend on the crash: all after a process kill, only
 power failure, or a drawn part. They must hold the last acknowledged step, or the one under way.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from pathlib import Path

@@ -6,8 +6,6 @@ byte by byte. With the mark (process kill) no acknowledged commit may be missing
 failure) only the last commit may be.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import random

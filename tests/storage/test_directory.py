@@ -1,7 +1,5 @@
 """Identity, lock and founding record of a data directory."""
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 import subprocess

@@ -1,7 +1,5 @@
 """Fixes format 1: files of older versions must stay readable, byte for byte."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import sqlite3

@@ -1,7 +1,5 @@
 """The crash model loses as much as it promises; other tests rely on that."""
 
-from __future__ import annotations
-
 import errno
 import random
 

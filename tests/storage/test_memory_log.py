@@ -1,7 +1,5 @@
 """The disk in memory behaves as the simulations expect."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.errors import (

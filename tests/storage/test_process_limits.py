@@ -1,7 +1,5 @@
 """Limits of the process and its user, which are no fault of the disk, and old SQLite libraries."""
 
-from __future__ import annotations
-
 import os
 import re
 import resource

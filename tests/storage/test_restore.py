@@ -1,7 +1,5 @@
 """A directory that is created from a snapshot, and one that is read while its peer is stopped."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

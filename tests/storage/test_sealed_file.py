@@ -1,7 +1,5 @@
 """An encrypted file opens only with its passphrase, and only as a whole."""
 
-from __future__ import annotations
-
 import os
 import zlib
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Damaged, failing and full disks, with snapshots and a compacted log (classes B21 to B24)."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 import os

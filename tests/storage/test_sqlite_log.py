@@ -1,7 +1,5 @@
 """The durable log compared with a list in memory, its limits, and its state after errors."""
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 import tempfile

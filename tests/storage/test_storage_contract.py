@@ -1,7 +1,5 @@
 """One suite for both implementations: SQLite with files, and the disk in memory."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Certificates for tests: folders `tls/` whose peers belong to one cluster."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import replace
 from datetime import UTC, datetime

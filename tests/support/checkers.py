@@ -4,8 +4,6 @@ The checker sees all output of a peer (messages, writes, committed entries, gran
 It keeps its own record of the run and does not trust the status of the core.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Protocol
 

@@ -3,8 +3,6 @@
 A write stays staged until `persist`, so a test can crash between "decided" and "durable".
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Sequence
 

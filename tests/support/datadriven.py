@@ -8,8 +8,6 @@
 The format is that of cockroachdb/datadriven; a command without output ends after `----`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A cluster with a web process, and plain HTTP calls at its doors."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import http.client

@@ -3,8 +3,6 @@
 Its log is that of the embedded Raft with a disk, or one over the twin of an external stream.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager
 from pathlib import Path

@@ -4,8 +4,6 @@
 real clusters by hand: no quorum, lost answers, another leader, lag.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import AsyncIterator

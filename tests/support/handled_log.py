@@ -4,8 +4,6 @@
 failures of real clusters by hand: no quorum, lost answers, another leader.
 """
 
-from __future__ import annotations
-
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Coroutine

@@ -4,8 +4,6 @@ For tests that need access to the inside, as for a cut link or a failing disk. A
 processes, in tests/e2e.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import AsyncIterator, Callable

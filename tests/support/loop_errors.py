@@ -5,8 +5,6 @@ at its end may complete after its loop has closed, and that raises in the next l
 Two running loops may also take each other's wake-up. Neither loses an event of a running loop.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 

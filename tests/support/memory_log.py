@@ -6,8 +6,6 @@ does. `MemoryLog.write` works like `SqliteLog.write`. A simulation uses its two 
 data, and of the files, survives.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Sequence
 from copy import deepcopy

@@ -4,8 +4,6 @@ The only source of chance is one `random.Random`. Messages due at the same tick 
 in which they were sent. So a run depends on its seed alone.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections import Counter
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 An entry may come late, twice or never, and overtake another. Draws come from a seed.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable

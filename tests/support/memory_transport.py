@@ -1,7 +1,5 @@
 """`MemoryTransport`: a peer transport without sockets, on top of `MemoryNetwork`; for tests."""
 
-from __future__ import annotations
-
 import asyncio
 import zlib
 from collections.abc import Callable, Mapping

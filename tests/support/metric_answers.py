@@ -1,7 +1,5 @@
 """Compares aggregates of a cluster with a simple calculation over the same metrics."""
 
-from __future__ import annotations
-
 import math
 import random
 from collections import defaultdict

@@ -4,8 +4,6 @@ Each refused call is repeated at once, without the pause that the answer asks fo
 when its input ends. It prints what it offered and what was acknowledged, as JSON.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

@@ -1,7 +1,5 @@
 """A cell on real NATS servers whose connections can be cut, and a look into those servers."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The npm packages of js/package.json, which `make js-tools` installs."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Reads the pages of the manual: docs/ and the few pages outside it."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

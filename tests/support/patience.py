@@ -1,7 +1,5 @@
 """How long tests wait for what must come."""
 
-from __future__ import annotations
-
 PATIENCE_S = 60.0
 """Ends a test in which something never comes. It is no verdict about speed: a busy machine may need
 much of it."""

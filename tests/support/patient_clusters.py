@@ -3,8 +3,6 @@
 A `conftest.py` that imports `_shared_clusters` has them instead of the plugin's own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -4,8 +4,6 @@ The seed and the test's name choose the iteration of the stall, between 4 and 1,
 may end before it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import random

@@ -3,8 +3,6 @@
 They are written after the providers' SDKs and their users' reports; none was recorded.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """A secure peer for service tests: principals by name, each with its name as token."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

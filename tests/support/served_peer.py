@@ -1,7 +1,5 @@
 """The client port of one peer, on a real gRPC server over a test log."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager

@@ -4,8 +4,6 @@ PEER_WALL_SHIFT_S moves the wall clock, PEER_CLOCK_RATE is how fast both clocks 
 a fifth), PEER_MONOTONIC_START_S is what the monotonic one shows at the start.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

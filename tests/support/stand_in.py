@@ -1,7 +1,5 @@
 """A stand-in for a provider of language models, on loopback. It speaks both APIs."""
 
-from __future__ import annotations
-
 import json
 import threading
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """A cell of replicas in one event loop, over the twin of an external stream."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Calls on a stream to a served peer: through the SDK, and message by message."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -13,8 +13,6 @@ terms of the entries that a peer has stored.
 Every peer takes its effects after each command, but a write stays under way until `persist`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from gaia_grpc.errors import GaiaError

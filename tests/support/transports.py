@@ -7,8 +7,6 @@ The other end-to-end tests run once, on peers of both transports; with GAIA_LONG
 In services/ and e2e/, CI makes the second run only for `TRANSPORT_SPECIFIC`.
 """
 
-from __future__ import annotations
-
 import os
 import zlib
 

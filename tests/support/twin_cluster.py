@@ -4,8 +4,6 @@ It behaves like a cluster on another log: every port takes every call, and all s
 It has those methods of `gaia_grpc.testing.Cluster` that are not about processes.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from contextlib import AsyncExitStack

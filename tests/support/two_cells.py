@@ -1,7 +1,5 @@
 """The cells north and south, of real peers."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator

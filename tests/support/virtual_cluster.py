@@ -1,7 +1,5 @@
 """A `LocalCluster` without threads, for tests in virtual time. The test controls its disks."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import AsyncIterator, Callable

@@ -1,21 +1,17 @@
 """An event loop whose clock jumps to the next timer: hours of waiting take no time."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import functools
 import math
 import selectors
 from collections.abc import Callable, Coroutine
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
 from gaia_grpc.client._typed.api import _step
 from gaia_grpc.node.stream import log as stream_log
-
-_T = TypeVar("_T")
 
 
 class _Selector(selectors.DefaultSelector):
@@ -65,18 +61,18 @@ class ImmediateDisk:
     def __init__(self, name: str) -> None:
         """Has the signature of `DiskThread`."""
 
-    async def run(self, work: Callable[[], _T]) -> _T:
+    async def run[T](self, work: Callable[[], T]) -> T:
         return work()
 
     async def close(self, timeout_s: float) -> bool:
         return True
 
 
-def _without_thread(function: Callable[[Any], _T], argument: object, *, name: str) -> Any:
+def _without_thread[T](function: Callable[[Any], T], argument: object, *, name: str) -> Any:
     """Replaces `in_thread`. The clock would jump while a real thread works."""
     context = contextvars.copy_context()
 
-    async def call() -> _T:
+    async def call() -> T:
         await asyncio.sleep(0)
         return context.run(function, argument)
 

@@ -1,7 +1,5 @@
 """`gaia worker` as a process, and a wait for the end of its work."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from contextlib import asynccontextmanager, suppress

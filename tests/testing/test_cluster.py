@@ -1,7 +1,5 @@
 """The test cluster starts, injects faults, and leaves nothing behind."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -1,7 +1,5 @@
 """What a user of the fixtures sees when a cluster does not start, or a test fails or hangs."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

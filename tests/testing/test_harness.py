@@ -1,7 +1,5 @@
 """What `gaia_grpc.testing` offers to tests of apps: students, alerts, leaks, and its first test."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """The faults of the test network do what their names say."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import AsyncIterator, Iterator

@@ -1,7 +1,5 @@
 """Certificates that a peer makes, renews and checks."""
 
-from __future__ import annotations
-
 import errno
 import os
 import ssl

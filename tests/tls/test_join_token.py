@@ -1,7 +1,5 @@
 """Join tokens reach only the peer that made them."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A machine that was let in goes on asking for its vote, whatever happens meanwhile."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Real peers on loopback: a transport, a grpc.aio server and a recording handler for each."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field, replace

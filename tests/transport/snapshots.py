@@ -1,7 +1,5 @@
 """Snapshots in memory, for handlers of the transport tests: outgoing and received ones."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Awaitable, Callable

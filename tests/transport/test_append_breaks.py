@@ -1,7 +1,5 @@
 """A stream that breaks while no message waits must not end its task."""
 
-from __future__ import annotations
-
 from gaia_grpc.raft.messages import AppendResponse
 from gaia_grpc.raft.types import NodeId
 from tests.transport.peers import Cluster

@@ -1,7 +1,5 @@
 """Append streams between real grpc.aio servers: order, breaks, CLOSING, and a leader that died."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import socket

@@ -1,7 +1,5 @@
 """Forwarded calls: many at once, and the error of a call without an answer."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest
@@ -180,6 +178,6 @@ async def test_a_stream_comes_back_after_a_break(cluster: Cluster) -> None:
             try:
                 await ask(a, b"two")
                 break
-            except (UnavailableError, OutcomeUnknownError):
+            except UnavailableError, OutcomeUnknownError:
                 await asyncio.sleep(0.02)
     assert b.recorder.calls[-1].command == b"two"

@@ -1,7 +1,5 @@
 """The network in memory: which messages arrive, in which order, and the errors of callers."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from random import Random

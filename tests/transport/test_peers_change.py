@@ -1,7 +1,5 @@
 """Members join, move, change their directory and leave, while the transport runs."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 

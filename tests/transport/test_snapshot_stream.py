@@ -1,7 +1,5 @@
 """InstallSnapshot on the wire: reasons, broken connections, and use of memory."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os
@@ -52,7 +50,7 @@ async def install(
             for frame in frames:
                 await call.write(frame)
             await call.done_writing()
-        except (grpc.RpcError, asyncio.InvalidStateError):
+        except grpc.RpcError, asyncio.InvalidStateError:
             pass  # the status has the reason
         try:
             return "", await call

@@ -1,7 +1,5 @@
 """The rules for snapshot transfers, for both transports."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The peer port of a secure cluster: who is let in, and how connections get a new certificate."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from collections.abc import Mapping, Sequence

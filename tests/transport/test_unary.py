@@ -1,7 +1,5 @@
 """Votes, TimeoutNow, Identify, and refused peers."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 

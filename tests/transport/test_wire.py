@@ -1,7 +1,5 @@
 """Every message survives a round trip through its bytes, and malformed ones are refused."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -3,8 +3,6 @@
 Its headless shell needs half the CPU time, so most tests use that where it is installed.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

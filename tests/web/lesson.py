@@ -1,7 +1,5 @@
 """A student's device at the site of an app, which is not the site of `gaia web`."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import threading

@@ -4,8 +4,6 @@ The class runs for a minute and a leader is killed, so that the operator page ha
 show. The students do not exist.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import tempfile

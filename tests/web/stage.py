@@ -1,7 +1,5 @@
 """A class in the middle of a lesson, as pictures of the board show it."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace

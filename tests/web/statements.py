@@ -1,7 +1,5 @@
 """xAPI statements for tests."""
 
-from __future__ import annotations
-
 import time
 import uuid
 from datetime import UTC, datetime

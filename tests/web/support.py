@@ -1,7 +1,5 @@
 """Web processes and clients of their socket."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import AsyncIterator, Callable, Iterator, Sequence

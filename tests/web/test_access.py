@@ -1,7 +1,5 @@
 """The tokens of the links, and the links."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

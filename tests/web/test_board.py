@@ -1,7 +1,5 @@
 """The teachers' board in a real browser, with real peers."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The board of a secure cluster: what it says, and how it tells the teacher."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

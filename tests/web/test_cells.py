@@ -1,7 +1,5 @@
 """The pages of a platform in a real browser: classes in two cells, and a cell of replicas."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The pages speak TLS with the files that they are given."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from functools import partial

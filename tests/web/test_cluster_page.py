@@ -1,7 +1,5 @@
 """The operator page in a real browser, with real peers."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 

@@ -1,7 +1,5 @@
 """The contrast of the pages' colours, by the formula of WCAG 2."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

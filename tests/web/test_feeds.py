@@ -1,7 +1,5 @@
 """Feeds: what a reader gets, however slow it is."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """/api/ of a secure cluster with real clients: connect-web in Chromium, `buf curl` and curl."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import gzip

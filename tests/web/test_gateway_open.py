@@ -1,7 +1,5 @@
 """The doors of an open cluster, what they do when processes end, and older set-ups."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """The operator page's look back at the last hour."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from types import SimpleNamespace

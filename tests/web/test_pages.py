@@ -1,7 +1,5 @@
 """What `gaia web` serves without any peer: pages, files, headers, and who may open a socket."""
 
-from __future__ import annotations
-
 import http.client
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Passes at real web processes of a secure cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import gzip

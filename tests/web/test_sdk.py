@@ -1,7 +1,5 @@
 """The JavaScript SDK in Chromium, on another site than `gaia web`, with a secure cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """The pages of a secure cluster: each visitor sees what the own token allows."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from functools import partial

@@ -1,7 +1,5 @@
 """The socket gaia.v1, with real peers and real web processes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from contextlib import AsyncExitStack

@@ -3,8 +3,6 @@
 `GAIA_LONG=1` sends more statements than the cluster has room for sources.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import gzip

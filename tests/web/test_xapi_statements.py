@@ -1,7 +1,5 @@
 """From the body of an xAPI request to batches: ids, times, students and broken statements."""
 
-from __future__ import annotations
-
 import copy
 import json
 from functools import partial

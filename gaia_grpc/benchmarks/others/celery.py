@@ -1,7 +1,5 @@
 """Celery with Redis, which syncs each write: one server, so its disk is the only copy."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

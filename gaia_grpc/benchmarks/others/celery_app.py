@@ -1,7 +1,5 @@
 """The Celery application of worker and client."""
 
-from __future__ import annotations
-
 import os
 
 from celery import Celery

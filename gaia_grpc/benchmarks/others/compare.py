@@ -4,8 +4,6 @@ Systems that run at the same time would take each other's cores, and one round c
 slow minute of the machine.
 """
 
-from __future__ import annotations
-
 import statistics
 import tempfile
 import time

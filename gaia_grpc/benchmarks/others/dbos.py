@@ -1,7 +1,5 @@
 """DBOS with one PostgreSQL server, which is not replicated."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -4,8 +4,6 @@ DBOS gets favorable settings. It polls every 10 ms instead of every second, and 
 its queue. The rate is measured with async and with plain functions, and the higher one counts.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -4,8 +4,6 @@ A turn is a message, one step, and an event with the reply. DBOS gets favorable 
 announces each event after 1 ms, and the better figure of async and plain functions counts.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """Three members of etcd with their default durability: an answer means fsync at a majority."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from collections.abc import AsyncIterator, Sequence

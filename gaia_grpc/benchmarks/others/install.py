@@ -5,8 +5,6 @@ changes. Delete the directory (`~/.cache/gaia/bench`) to remove everything. In a
 is asked before the first download.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

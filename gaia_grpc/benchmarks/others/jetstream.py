@@ -1,7 +1,5 @@
 """Three NATS servers with replicated streams, which sync each write before the answer."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager

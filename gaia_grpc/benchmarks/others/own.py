@@ -1,7 +1,5 @@
 """GAIA itself, through its SDK and through stubs, and gRPC without anything behind it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

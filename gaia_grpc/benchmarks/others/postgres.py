@@ -1,7 +1,5 @@
 """One server of Debian's PostgreSQL on loopback, which syncs each commit."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import pwd

@@ -1,14 +1,12 @@
 """Measures tasks of three durable steps, each of which adds 1. One process is caller and worker."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys
 import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from gaia_grpc.benchmarks.figures import quantile
 from gaia_grpc.benchmarks.others.system import run_program
@@ -23,8 +21,6 @@ LONE_TASKS = 30
 RATE = f"tasks of three steps a second, {CONCURRENCY} at once"
 LONE = "one task of three steps, idle, p50"
 DIRECT = "one task of three steps without a queue, idle, p50"
-
-Handle = TypeVar("Handle")
 
 
 class Result(NamedTuple):
@@ -69,7 +65,7 @@ async def _for_each(count: int, call: Callable[[int], Awaitable[None]]) -> None:
     await asyncio.gather(*(caller() for _ in range(CONCURRENCY)))
 
 
-async def measure_rate(
+async def measure_rate[Handle](
     enqueue: Callable[[int], Awaitable[Handle]],
     result: Callable[[Handle], Awaitable[int]],
     servers_cpu_s: Callable[[], float],

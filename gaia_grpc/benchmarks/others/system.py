@@ -1,7 +1,5 @@
 """One running system that the comparison measures."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import time
@@ -9,7 +7,6 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
 
 from gaia_grpc.benchmarks.others.install import MissingError
 from gaia_grpc.testing.guard import GUARD
@@ -19,7 +16,6 @@ STOP_TIMEOUT_S = 10.0
 RUN_TIMEOUT_S = 300.0
 PAYLOAD = b"x" * 100
 
-Answer = TypeVar("Answer")
 Call = Callable[[], Awaitable[object]]
 
 
@@ -111,7 +107,7 @@ def _listens(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-async def wait_until_it_works(call: Callable[[], Awaitable[Answer]]) -> Answer:
+async def wait_until_it_works[Answer](call: Callable[[], Awaitable[Answer]]) -> Answer:
     """Repeats a call until it succeeds, as a new cluster has no leader yet."""
     until_s = time.monotonic() + START_TIMEOUT_S
     while True:

@@ -1,7 +1,5 @@
 """Temporal's development server with one SQLite file, which is not replicated."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

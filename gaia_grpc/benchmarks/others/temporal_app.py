@@ -3,8 +3,6 @@
 A turn is an update with one activity. When it is tuned, workflows run without the sandbox.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

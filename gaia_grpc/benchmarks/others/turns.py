@@ -4,8 +4,6 @@ In a turn, the caller sends a message with an id. The chat calls a mock model on
 records that call, and the caller gets the reply. The chat keeps its last turns for the next call.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import time

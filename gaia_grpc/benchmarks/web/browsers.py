@@ -1,7 +1,5 @@
 """The case of browsers: each has a pass and a connection to one web process of a secure cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

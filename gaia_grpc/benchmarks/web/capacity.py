@@ -4,8 +4,6 @@ Classes are added step by step, until alerts come late. Each student sends a bat
 an app does that records keys.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import tempfile

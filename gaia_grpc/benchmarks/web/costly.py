@@ -1,7 +1,5 @@
 """The most expensive requests that we know for a pass, and a page that sends one in a loop."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import itertools
@@ -126,7 +124,7 @@ class Page:
                         writer.write(self._next())
                         self.statuses[await _status(reader)] += 1
                         self.answered.set()
-                except (OSError, asyncio.IncompleteReadError):
+                except OSError, asyncio.IncompleteReadError:
                     continue  # the server may close the connection of a refused body
 
     def _next(self) -> bytes:

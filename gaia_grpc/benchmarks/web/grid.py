@@ -1,7 +1,5 @@
 """A lesson on GAIA's own pages: students join by a code and answer, and teachers watch the grid."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json
@@ -15,6 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from gaia.answer.v1 import answer_pb2
+lazy from websockets import Subprotocol
+lazy from websockets.asyncio.client import connect
 
 from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
@@ -68,8 +68,6 @@ class Lesson:
         return made, (await client.joining.open(room)).code
 
     async def _open_grid(self, address: str, made: answer_pb2.QuestionSet) -> None:
-        from websockets import Subprotocol
-        from websockets.asyncio.client import connect
 
         page = await self._stack.enter_async_context(
             connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None)

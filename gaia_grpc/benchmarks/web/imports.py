@@ -1,7 +1,5 @@
 """The students' page, while one teacher imports costly files and another exports long answers."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import io
@@ -16,6 +14,8 @@ from typing import Any
 
 from gaia.access.v1 import access_pb2
 from gaia.answer.v1 import answer_pb2
+lazy from websockets import Subprotocol
+lazy from websockets.asyncio.client import connect
 
 from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from gaia_grpc.benchmarks.figures import Figure, quantile
@@ -88,8 +88,6 @@ async def _answered_set(bed: Bed, students: int, questions: int) -> answer_pb2.Q
 
 async def _act(web: WebProcess, token: str, **fields: Any) -> tuple[float, int]:
     """Does as a page does. Returns the seconds, and the lines of CSV that came."""
-    from websockets import Subprotocol
-    from websockets.asyncio.client import connect
 
     address, lines = f"ws://{web.address}/ws", 0
     async with connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None) as page:

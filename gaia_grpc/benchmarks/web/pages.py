@@ -1,7 +1,5 @@
 """The web pages: how soon 100 of them have an alert, and one the weeks of a class."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys
@@ -10,6 +8,9 @@ import time
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from pathlib import Path
+
+lazy from websockets import Subprotocol
+lazy from websockets.asyncio.client import connect
 
 from gaia_grpc.benchmarks.alerts import error_batches
 from gaia_grpc.benchmarks.bed import HANG_TIMEOUT_S, Bed
@@ -55,8 +56,6 @@ async def open_board(
     teacher_id: str = "",
 ) -> None:
     """Subscribes as a page with the board does; `alerted` gets new alerts: student and time."""
-    from websockets import Subprotocol
-    from websockets.asyncio.client import connect
 
     page = await stack.enter_async_context(
         connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None)
@@ -108,8 +107,6 @@ async def open_weeks(bed: Bed, classroom_id: str) -> tuple[float, int]:
 
     It starts a web process, since a running one may still hold them.
     """
-    from websockets import Subprotocol
-    from websockets.asyncio.client import connect
 
     wanted = {"type": "subscribe", "id": "term", "topic": "term", "classroom_id": classroom_id}
     async with (

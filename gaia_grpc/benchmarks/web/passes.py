@@ -1,7 +1,5 @@
 """The case of passes: ten students send the most expensive requests, while others ask for help."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

@@ -1,7 +1,5 @@
 """A browser that costs little, and sends metrics by the rules of the JavaScript SDK."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import re

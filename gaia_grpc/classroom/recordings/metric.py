@@ -1,7 +1,5 @@
 """One metric of a recorded log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

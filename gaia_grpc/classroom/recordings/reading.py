@@ -3,8 +3,6 @@
 Memory does not grow with the log: metrics that do not fit wait on disk until all are sorted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Recorded logs that are tables: one class a format."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """`gaia call --field`: one value of a response, for a shell variable."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Describes the services and methods of this version, as the reference in the manual does."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

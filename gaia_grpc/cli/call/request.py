@@ -1,7 +1,5 @@
 """Turns the JSON argument of `gaia call` into a request."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

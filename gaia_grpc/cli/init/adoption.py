@@ -3,8 +3,6 @@
 The files that the manual had the operator copy or write count as unedited, so they are renewed.
 """
 
-from __future__ import annotations
-
 import tomllib
 from contextlib import suppress
 from dataclasses import replace

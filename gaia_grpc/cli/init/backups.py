@@ -1,7 +1,5 @@
 """The nightly backups: their timer, a first backup, and what is unsafe about their folder."""
 
-from __future__ import annotations
-
 from gaia.access.v1 import access_pb2
 from gaia.cluster.v1.cluster_pb2 import GetStatusResponse
 

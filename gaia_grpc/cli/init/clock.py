@@ -1,7 +1,5 @@
 """Warns of a clock that is plainly wrong: a cluster's certificates and records get its date."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta

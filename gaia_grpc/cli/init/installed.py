@@ -1,7 +1,5 @@
 """Reads the units as they are installed: with the operator's edits and drop-ins."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Final
@@ -38,7 +36,7 @@ def _directives(machine: Machine, unit: str) -> list[tuple[str, str]]:
 def _lines(file: Path) -> list[str]:
     try:
         text = file.read_text(encoding="utf-8", errors="replace")
-    except (FileNotFoundError, PermissionError):  # a dry run needs no root
+    except FileNotFoundError, PermissionError:  # a dry run needs no root
         return []
     kept = (line for line in text.splitlines() if not line.lstrip().startswith(("#", ";")))
     return "\n".join(kept).replace("\\\n", " ").splitlines()

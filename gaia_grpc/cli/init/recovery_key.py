@@ -1,7 +1,5 @@
 """The recovery key: the passphrase of the backup folder, made to be kept on paper."""
 
-from __future__ import annotations
-
 import secrets
 import sys
 from dataclasses import replace

@@ -4,8 +4,6 @@ After a change of the CA, these are the tokens of the machine's older operator.j
 machines that are no longer members.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Sequence
 from typing import Final

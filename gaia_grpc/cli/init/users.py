@@ -10,8 +10,6 @@ pages.json, pages.key, client-secret, names.csv and /var/lib/gaia-web. `gaia-wor
 grader.json, and `gaia-backup` the recovery key.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

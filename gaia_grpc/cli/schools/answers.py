@@ -1,7 +1,5 @@
 """`gaia answers`: the students' written answers, and the teacher's marks."""
 
-from __future__ import annotations
-
 import json
 from enum import StrEnum
 from typing import Annotated, Any

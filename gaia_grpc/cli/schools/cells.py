@@ -1,7 +1,5 @@
 """How a command reaches the other cells of a platform."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path

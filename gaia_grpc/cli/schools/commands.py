@@ -1,7 +1,5 @@
 """`gaia schools`: which cell serves which school."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import Annotated
 
@@ -21,7 +19,6 @@ from gaia_grpc.cli.options import (
     ClusterOption,
     JsonOption,
     LimitOption,
-    Result,
     run_async,
 )
 from gaia_grpc.cli.output import (
@@ -37,6 +34,7 @@ from gaia_grpc.cli.schools.move import move_school
 from gaia_grpc.cli.schools.roster_import import SameOption
 from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError
+lazy from gaia_grpc.cli.schools.cells import check_target, door_to, doors_in, doors_known_to
 
 app = typer.Typer(
     help="Assign schools (tenants) to clusters (cells), and move them.",
@@ -89,7 +87,6 @@ def close(
     json_output: JsonOption = False,
 ) -> None:
     """Stop serving a school in this cell. Nothing is deleted."""
-    from gaia_grpc.cli.schools.cells import check_target
 
     if bool(to) == for_good:
         raise ConfigError("say where the school goes: either --to CELL or --for-good")
@@ -134,7 +131,6 @@ def move(
 
     History, alerts, answers and tasks stay here. If the command is interrupted, run it again.
     """
-    from gaia_grpc.cli.schools.cells import check_target, door_to, doors_in, doors_known_to
 
     async def work(client: Client) -> int:
         await check_target(client, to)
@@ -151,7 +147,7 @@ def move(
         print(f"{school}: moved to {to}; classrooms: {count}")
 
 
-def _run(cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
+def _run[Result](cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
     async def run() -> Result:
         async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
             return await work(client)

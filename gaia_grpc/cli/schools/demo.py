@@ -1,7 +1,5 @@
 """`gaia demo --cells`: two schools have class at the same time, each in a cell of its own."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import tempfile

@@ -1,7 +1,5 @@
 """Finds a student's records in the cells that the student's school has left."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`gaia lessons`: the records of lessons, by classroom and by student."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Sequence

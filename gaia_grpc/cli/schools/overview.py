@@ -1,7 +1,5 @@
 """`gaia status --all`: one line for each cell."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`gaia questions`: the questions of a classroom, to which students write answers."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

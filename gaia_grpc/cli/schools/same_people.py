@@ -1,7 +1,5 @@
 """Names the option `--same-people` in a refusal that it would lift."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

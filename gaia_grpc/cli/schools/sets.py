@@ -1,7 +1,5 @@
 """`gaia sets`: the sets of questions that students answer on GAIA's own page."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Awaitable, Callable, Sequence
@@ -9,7 +7,7 @@ from contextlib import suppress
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 import typer
 from gaia.answer.v1 import answer_pb2
@@ -53,7 +51,6 @@ from gaia_grpc.files.result_tables import ResultTable
 from gaia_grpc.files.sources import one_source
 from gaia_grpc.files.spreadsheets import csv_text
 
-Value = TypeVar("Value")
 MAX_SETS = 1_000
 
 app = typer.Typer(
@@ -348,7 +345,7 @@ def _get(cluster: str, classroom: str, set_id: str) -> GetSetResponse:
     return ask(cluster, lambda peer: peer.answers.GetSet, request)
 
 
-def _run(cluster: str, work: Callable[[Client], Awaitable[Value]]) -> Value:
+def _run[Value](cluster: str, work: Callable[[Client], Awaitable[Value]]) -> Value:
     async def run() -> Value:
         async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
             return await work(client)

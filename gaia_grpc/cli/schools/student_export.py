@@ -1,7 +1,5 @@
 """`gaia classrooms export-student`: all that GAIA holds of a student, as JSON or as a page."""
 
-from __future__ import annotations
-
 import json
 import os
 import sys

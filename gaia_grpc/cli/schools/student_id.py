@@ -1,7 +1,5 @@
 """Notices a student's id that lacks the prefix of its school."""
 
-from __future__ import annotations
-
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.school_option import SCHOOL

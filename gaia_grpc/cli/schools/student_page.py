@@ -1,7 +1,5 @@
 """A student's data as one HTML page for a parent: plain words, no scripts, made for printing."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from html import escape

@@ -1,7 +1,5 @@
 """The tasks of a student in `export-student` and `forget-student`."""
 
-from __future__ import annotations
-
 import base64
 from collections import defaultdict
 from typing import Any, Final

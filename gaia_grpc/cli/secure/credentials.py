@@ -4,8 +4,6 @@ It sets GAIA_CREDENTIALS for the time of the command. The SDK reads that variabl
 processes that the command starts.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -15,6 +13,7 @@ import typer
 
 from gaia_grpc.cli.options import add_beside_cluster
 from gaia_grpc.common.credentials import VARIABLE
+lazy from gaia_grpc.common.credentials import find_credentials
 
 
 def _take(context: typer.Context, file: str | None) -> None:
@@ -24,8 +23,6 @@ def _take(context: typer.Context, file: str | None) -> None:
     [cluster] = [option for option in context.command.params if option.name == "cluster"]
     starts_peers = not cluster.default  # without --cluster, as `gaia demo` does
     if file or (os.environ.get(VARIABLE) and not starts_peers):
-        from gaia_grpc.common.credentials import find_credentials
-
         found = find_credentials(None)
         if found is not None:
             context.default_map = {"cluster": ",".join(found.addresses)}

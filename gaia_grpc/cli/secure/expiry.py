@@ -1,25 +1,19 @@
 """Tells how long the certificates of a secure cluster are still valid."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
+
+lazy from cryptography import x509
 
 from gaia_grpc.common.credentials import Credentials
 from gaia_grpc.common.tls_look import shown_certificate
-
-if TYPE_CHECKING:
-    from cryptography import x509
-
 
 LOOK_TIMEOUT_S = 2.0
 
 
 async def shown_certificates(addresses: Iterable[str]) -> dict[str, x509.Certificate]:
     """Returns the certificate of each address that shows one."""
-    from cryptography import x509
 
     looks = {address: shown_certificate(address, LOOK_TIMEOUT_S) for address in set(addresses)}
     shown = await asyncio.gather(*looks.values(), return_exceptions=True)
@@ -35,7 +29,6 @@ async def days_left(addresses: Iterable[str], credentials: Credentials) -> int |
 
     A peer that does not answer is left out; without any certificate the answer is None.
     """
-    from cryptography import x509
 
     found = list((await shown_certificates(addresses)).values())
     if credentials.ca:

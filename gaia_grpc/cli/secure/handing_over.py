@@ -1,7 +1,5 @@
 """Gives a person or a program the credentials: a file, or for a browser a link to the own page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
@@ -13,6 +11,8 @@ from gaia.access.v1 import access_pb2
 from gaia_grpc.common.credentials import Credentials, to_text, write_credentials
 from gaia_grpc.common.private_files import FOLDER_MODE
 from gaia_grpc.errors import ConfigError
+lazy from gaia_grpc.web.access import ROLES_OF_PAGES
+lazy from gaia_grpc.web.config import page_link, parse_base
 
 PAGES = "http://127.0.0.1:8080"
 """Address of `gaia web` if it is given none."""
@@ -36,8 +36,6 @@ PagesOption = Annotated[
 
 def page_of(role: access_pb2.Role.ValueType, pages: str) -> Callable[[str], str]:
     """Returns what makes the link with a token. Raises `ConfigError` if the role has no page."""
-    from gaia_grpc.web.access import ROLES_OF_PAGES
-    from gaia_grpc.web.config import page_link, parse_base
 
     page = ROLES_OF_PAGES.get(role)
     if page is None:

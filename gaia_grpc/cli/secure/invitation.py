@@ -1,7 +1,5 @@
 """Makes join tokens: `gaia peers invite`, and the first one of `gaia serve --secure`."""
 
-from __future__ import annotations
-
 import hashlib
 import ssl
 import threading
@@ -11,6 +9,7 @@ from pathlib import Path
 import grpc
 from gaia.access.v1 import access_pb2, access_pb2_grpc
 from google.protobuf.duration_pb2 import Duration
+lazy from cryptography import x509
 
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.rpc import to_command_error
@@ -21,6 +20,8 @@ from gaia_grpc.common.peer_names import CLUSTER
 from gaia_grpc.common.tls_look import shown_certificate
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import GaiaError, UnavailableError
+lazy from gaia_grpc.tls.certificates import is_issued_by, load
+lazy from gaia_grpc.tls.join_token import make_token
 
 LIFETIME_S = 3_600
 TIMEOUT_S = 10.0
@@ -32,10 +33,6 @@ def invite(address: str, credentials: Credentials) -> str:
 
     Raises `GaiaError`, also if somebody else answers at the address.
     """
-    from cryptography import x509
-
-    from gaia_grpc.tls.certificates import is_issued_by, load
-    from gaia_grpc.tls.join_token import make_token
 
     shown = run_async(shown_certificate(address, TIMEOUT_S, CLUSTER))
     if shown is None or not any(
@@ -78,7 +75,7 @@ def _tell(config: PeerConfig) -> None:
         try:
             credentials = read_credentials(file)
             token = invite(credentials.addresses[0], credentials)
-        except (GaiaError, OSError):
+        except GaiaError, OSError:
             continue  # not ready yet
         print(
             f"the operator's credentials are in {file}\n"

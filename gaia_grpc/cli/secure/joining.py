@@ -1,7 +1,5 @@
 """`gaia serve --join-token`: a new machine gets its name and the CA, then starts like any other."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -13,6 +11,10 @@ from gaia_grpc.config import PeerConfig
 from gaia_grpc.config.loading import given_options, load_peer_config
 from gaia_grpc.config.saved import DATA_DIR, derive_options, find_saved, reached_at, save_options
 from gaia_grpc.errors import StartupError
+lazy from gaia_grpc.tls import folder
+lazy from gaia_grpc.tls.certificates import Pair
+lazy from gaia_grpc.tls.join_token import JoinToken
+lazy from gaia_grpc.tls.joining import ask_to_join
 
 
 async def join(flags: Mapping[str, object], config_file: Path | None) -> PeerConfig:
@@ -20,10 +22,6 @@ async def join(flags: Mapping[str, object], config_file: Path | None) -> PeerCon
 
     Raises `StartupError` or `UnavailableError` if the cluster does not let it in.
     """
-    from gaia_grpc.tls import folder
-    from gaia_grpc.tls.certificates import Pair
-    from gaia_grpc.tls.join_token import JoinToken
-    from gaia_grpc.tls.joining import ask_to_join
 
     given = given_options(flags, config_file=config_file)
     token = JoinToken.parse(str(given["join_token"]))

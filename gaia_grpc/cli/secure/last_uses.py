@@ -1,7 +1,5 @@
 """Asks all peers when tokens were last used: each knows only the calls that it served."""
 
-from __future__ import annotations
-
 import asyncio
 
 from gaia.access.v1 import access_pb2

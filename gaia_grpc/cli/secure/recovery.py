@@ -1,23 +1,26 @@
 """`gaia access ca` and `gaia access recover`: they need only the right to read a peer's files."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
+lazy from datetime import UTC, datetime
 
 import typer
+lazy import grpc
+lazy from gaia.raft.v1 import raft_pb2, raft_pb2_grpc
 
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.secure.secret_output import protect_output
 from gaia_grpc.common.addresses import is_wildcard
 from gaia_grpc.common.credentials import Credentials, make_token, to_text
 from gaia_grpc.errors import ConfigError, UnavailableError
-
-if TYPE_CHECKING:
-    from gaia.raft.v1 import raft_pb2
-
-    from gaia_grpc.config import PeerConfig
+lazy from gaia_grpc.cli.rpc import to_command_error
+lazy from gaia_grpc.common.logs import configure_logs
+lazy from gaia_grpc.common.peer_names import ANY_PEER
+lazy from gaia_grpc.common.tls_look import shown_certificate
+lazy from gaia_grpc.config import PeerConfig, load_peer_config
+lazy from gaia_grpc.server.streamed import appoint_operator
+lazy from gaia_grpc.tls.folder import create, own_pair
 
 TIMEOUT_S = 10.0
 
@@ -32,9 +35,6 @@ def make_authority(
     ],
 ) -> None:
     """Create a certificate authority (CA), to convert an open cluster into a secure one."""
-    from datetime import UTC, datetime
-
-    from gaia_grpc.tls.folder import create
 
     if folder.exists():
         raise ConfigError(f"{folder} exists already; nothing was changed")
@@ -66,9 +66,6 @@ def recover(
     digest = hashlib.sha256(token.encode()).digest()
     config = None if peer else _saved_config(data_dir)
     if config is not None and config.engine:
-        from gaia_grpc.common.logs import configure_logs
-        from gaia_grpc.server.streamed import appoint_operator
-
         configure_logs("warning", "text")
         run_async(appoint_operator(config, name, digest))
         addresses = [config.client_address or config.listen]
@@ -81,7 +78,6 @@ def recover(
 
 def _saved_config(data_dir: Path) -> PeerConfig:
     """Returns the options that the peer was started with."""
-    from gaia_grpc.config import load_peer_config
 
     if not (data_dir / "serve.toml").exists():
         raise ConfigError(f"--peer is missing: {data_dir} does not say where its peer runs")
@@ -96,13 +92,6 @@ async def appoint(
     folder: Path, address: str, name: str, token_sha256: bytes
 ) -> raft_pb2.AppointOperatorResponse:
     """Gives an operator a token, by the keys in the `tls/` of the peer that listens there."""
-    import grpc
-    from gaia.raft.v1 import raft_pb2, raft_pb2_grpc
-
-    from gaia_grpc.cli.rpc import to_command_error
-    from gaia_grpc.common.peer_names import ANY_PEER
-    from gaia_grpc.common.tls_look import shown_certificate
-    from gaia_grpc.tls.folder import own_pair
 
     address = _on_this_machine(address)
     try:

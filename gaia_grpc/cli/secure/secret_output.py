@@ -1,7 +1,5 @@
 """Keeps a secret private if the output is redirected into a file, which a shell gives mode 644."""
 
-from __future__ import annotations
-
 import os
 import stat
 import sys
@@ -19,7 +17,7 @@ def protect_output() -> None:
     try:
         descriptor = sys.stdout.fileno()
         mode = os.fstat(descriptor).st_mode
-    except (OSError, AttributeError):  # a program has replaced or closed the stream
+    except OSError, AttributeError:  # a program has replaced or closed the stream
         return
     if not (stat.S_ISREG(mode) and mode & stat.S_IROTH):
         return

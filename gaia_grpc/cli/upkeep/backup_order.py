@@ -4,8 +4,6 @@ The logs of two clusters have no common order: a restore goes back to an earlier
 with several clusters has a file that names the one whose backup was added last.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime, timedelta
@@ -15,6 +13,7 @@ from typing import NamedTuple
 from gaia_grpc.common.bounded import read_small
 from gaia_grpc.common.private_files import write_private
 from gaia_grpc.errors import ConfigError
+lazy from gaia_grpc.offline.recovery import find_cluster_id, find_position
 
 LAST_CLUSTER = "gaia-last-cluster"
 INCOMPLETE = "gaia-incomplete"
@@ -55,7 +54,6 @@ def is_ahead(path: Path, now: datetime) -> bool:
 
 def read_folder(folder: Path, passphrase: bytes) -> list[Stored]:
     """Returns all `*.backup` files in the order of their names."""
-    from gaia_grpc.offline.recovery import find_cluster_id, find_position
 
     try:
         paths = sorted(each for each in folder.iterdir() if each.suffix == ".backup")

@@ -1,7 +1,5 @@
 """A folder of backups: its newest one, their age and their clusters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -20,6 +18,7 @@ from gaia_grpc.cli.upkeep.contents import DOUBT, describe
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.passphrase import find_files
 from gaia_grpc.errors import ConfigError, GaiaError
+lazy from gaia_grpc.offline.recovery import read_contents
 
 TOO_OLD = timedelta(hours=36)
 """A daily backup that failed once is older."""
@@ -113,7 +112,6 @@ def check_clear(folder: Path) -> Iterator[Finding]:
 
 
 def _check_contents(file: Path, passphrase: bytes) -> Finding:
-    from gaia_grpc.offline.recovery import read_contents
 
     subject = "newest backup"
     try:

@@ -1,26 +1,21 @@
 """Checks the dates of certificates. Those of a silent peer may tell that its clock is years off."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING
+
+lazy from cryptography import x509
 
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.common.credentials import Credentials
-
-if TYPE_CHECKING:
-    from cryptography import x509
-
+lazy from gaia_grpc.cli.secure.expiry import days_left, shown_certificates
 
 MIN_DAYS = 30
 
 
 def find_misdated(silent: Sequence[str], now: datetime) -> dict[str, str]:
     """Returns the addresses that show a certificate which is not valid now, each with its dates."""
-    from gaia_grpc.cli.secure.expiry import shown_certificates
 
     shown = run_async(shown_certificates(silent))
     return {address: dates for address, each in shown.items() if (dates := _misdated([each], now))}
@@ -30,9 +25,6 @@ def check_certificates(
     living: Sequence[str], credentials: Credentials, now: datetime
 ) -> Iterator[Finding]:
     """Checks the CA, and what the peers show to clients."""
-    from cryptography import x509
-
-    from gaia_grpc.cli.secure.expiry import days_left
 
     authorities = x509.load_pem_x509_certificates(credentials.ca) if credentials.ca else []
     if all(each.not_valid_before_utc > now for each in authorities) and authorities:

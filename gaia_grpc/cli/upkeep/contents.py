@@ -1,15 +1,10 @@
 """Words for what a backup holds, and for what a restore brings back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
 
 from gaia_grpc.cli.output import counted, printable
-
-if TYPE_CHECKING:
-    from gaia_grpc.offline.recovery import Contents, Principal
+lazy from gaia_grpc.offline.recovery import Contents, Principal
 
 MAX_NAMES = 50
 """Names shown for one role. A school may have a principal for each tablet."""

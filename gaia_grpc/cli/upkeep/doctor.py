@@ -1,7 +1,5 @@
 """`gaia doctor`: checks a cluster and this machine, a line each."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator
 from dataclasses import asdict

@@ -1,20 +1,18 @@
 """Proves that a backup becomes a cluster: restores it, starts its peer, and deletes everything."""
 
-from __future__ import annotations
-
 import signal
 import tempfile
 import time
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import grpc
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 
 from gaia_grpc.errors import StartupError
-
-if TYPE_CHECKING:
-    from gaia_grpc.offline.recovery import Recovered
+lazy from gaia_grpc.cli.local_cluster import last_line
+lazy from gaia_grpc.offline.recovery import Recovered, restore_directory
+lazy from gaia_grpc.testing.process import PeerProcess, free_ports, peer_environment
 
 START_TIMEOUT_S = 120.0
 STOP_TIMEOUT_S = 30.0
@@ -26,8 +24,6 @@ def run_drill(file: Path, passphrase: bytes) -> tuple[Recovered, float]:
 
     Raises `StartupError`, and the errors of `restore_directory`.
     """
-    from gaia_grpc.offline.recovery import restore_directory
-    from gaia_grpc.testing.process import PeerProcess, free_ports, peer_environment
 
     began_s = time.monotonic()
     first, second = free_ports(2)
@@ -71,6 +67,5 @@ def _wait_for_writes(peer: Any, until_s: float) -> None:
 
 
 def _last_line(peer: Any) -> str:
-    from gaia_grpc.cli.local_cluster import last_line
 
     return last_line(peer) or f"exit code {peer.exit_code}"

@@ -1,7 +1,5 @@
 """Checks of this machine, for the peer that runs or will run here."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import statistics

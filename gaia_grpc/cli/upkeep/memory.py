@@ -1,7 +1,5 @@
 """Checks how full the tables of the state are, and whether their bounds fit the peers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from gaia.cluster.v1 import cluster_pb2

@@ -1,7 +1,5 @@
 """Checks the configuration file of a NATS server. A server tells its clients none of this."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The passphrase of backups, which may be a recovery key as somebody has typed it from paper."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from pathlib import Path
@@ -11,6 +9,7 @@ import typer
 
 from gaia_grpc.common.bounded import read_small
 from gaia_grpc.errors import ConfigError, GaiaError
+lazy from gaia_grpc.offline.recovery import is_encrypted, read_meta
 
 KEY_LENGTH: Final = 28
 """The characters of a recovery key: 140 bits."""
@@ -57,7 +56,6 @@ def spellings(typed: bytes) -> list[bytes]:
 
 def find_spelling(typed: bytes, place: Path) -> bytes | None:
     """Returns the spelling that opens a backup, or a file of a folder; None if none does."""
-    from gaia_grpc.offline.recovery import read_meta
 
     files = find_files(place if place.is_dir() else place.parent, sealed=True)
     # The newest backups come first. A clear backup may still have a sealed copy beside it.
@@ -74,7 +72,6 @@ def find_spelling(typed: bytes, place: Path) -> bytes | None:
 
 def find_files(folder: Path, *, sealed: bool) -> list[Path]:
     """Returns the backups and copies of a folder that are encrypted, or those that are not."""
-    from gaia_grpc.offline.recovery import is_encrypted
 
     found = []
     for path in sorted({*folder.glob("*.backup"), *folder.glob("setup-*.sealed")}):

@@ -3,8 +3,6 @@
 Either may be as intended, so each is a warning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

@@ -3,8 +3,6 @@
 An operator may have turned either off, so their absence is a warning.
 """
 
-from __future__ import annotations
-
 import http.client
 import os
 import ssl
@@ -12,10 +10,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from gaia.session.v1 import session_pb2
+lazy from cryptography import x509
 
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
@@ -25,9 +24,10 @@ from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.common.addresses import is_wildcard, split_address
 from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import ConfigError, GaiaError
-
-if TYPE_CHECKING:
-    from gaia_grpc.cli.init.choices import Settings
+lazy from gaia_grpc.cli.init.choices import Settings
+lazy from gaia_grpc.cli.init.files import pages_address
+lazy from gaia_grpc.cli.init.machine import RECORD, read_record
+lazy from gaia_grpc.grading.handlers import GRADE
 
 PROBE = "/sdk/v1/gaia.js"
 """Needs no token, and only `gaia web` has it."""
@@ -45,7 +45,6 @@ def find_settings() -> Settings | None:
 
     With `gaia init --root` they lie below the same folder as the credentials. Raises `ConfigError`.
     """
-    from gaia_grpc.cli.init.machine import RECORD, read_record
 
     for root in Path(os.environ.get(VARIABLE) or "/none").absolute().parents:
         if os.path.exists(path := root / RECORD.lstrip("/")):
@@ -59,7 +58,6 @@ def find_settings() -> Settings | None:
 
 def find_urls(settings: Settings) -> list[str]:
     """Returns the address that browsers use, and that of the web process if it is another."""
-    from gaia_grpc.cli.init.files import pages_address
 
     address = pages_address(settings)
     if is_wildcard(address):
@@ -72,7 +70,6 @@ def find_urls(settings: Settings) -> list[str]:
 
 def check_pages(urls: Sequence[str], timeout_s: float, now: datetime) -> Iterator[Finding]:
     """Asks the first address. A second one tells whether the fault is on the way to the process."""
-    from cryptography import x509
 
     answer = ask_pages(urls[0], timeout_s)
     certificate = answer.certificate
@@ -140,7 +137,6 @@ def check_grader(
 
 async def _count_grading(addresses: Sequence[str], timeout_s: float) -> tuple[int, int]:
     """Returns the number of healthy graders, and that of the answers that wait for one."""
-    from gaia_grpc.grading.handlers import GRADE
 
     async with connect(addresses, timeout=timeout_s) as client:
         # `gaia worker` names a provider only if it grades.

@@ -1,7 +1,5 @@
 """Tidies the folder of `gaia backup --keep` once the new backup is complete."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date

@@ -1,12 +1,11 @@
 """Encrypts what runs without a passphrase have left in a folder of backups."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from gaia_grpc.cli.upkeep import backups, setup_copy
 from gaia_grpc.errors import GaiaError
+lazy from gaia_grpc.offline.recovery import is_encrypted, seal_backup
 
 
 def seal_folder(
@@ -16,7 +15,6 @@ def seal_folder(
 
     Those of any other cluster stay, since its operator may not have this passphrase.
     """
-    from gaia_grpc.offline.recovery import is_encrypted, seal_backup
 
     own = {cluster_id}
     for other in setup_copy.find_clear_copies(folder):

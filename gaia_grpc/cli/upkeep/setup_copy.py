@@ -5,8 +5,6 @@ It is the folder `setup-CLUSTER/`, or with a passphrase the sealed archive `setu
 An archive that the passphrase does not open is set aside as `setup-CLUSTER.N.sealed`.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import stat
@@ -21,6 +19,13 @@ from pathlib import Path, PurePosixPath
 from gaia_grpc.cli.upkeep.backups import find_newest
 from gaia_grpc.common.private_files import FOLDER_MODE, write_private
 from gaia_grpc.errors import ConfigError, GaiaError
+lazy from gaia_grpc.offline.recovery import (
+    find_cluster_id,
+    is_encrypted,
+    read_archive,
+    read_meta,
+    write_archive,
+)
 
 Files = dict[PurePosixPath, bytes | None]
 """The content of each file by its path in the copy; None for a folder."""
@@ -72,7 +77,6 @@ def find_setup(backups: Path, passphrase: bytes = b"") -> SavedSetup:
     Raises `PassphraseNeededError`, `StorageError` for a wrong passphrase, and `ConfigError`.
     A passphrase that nothing needs is ignored.
     """
-    from gaia_grpc.offline.recovery import is_encrypted
 
     newest = find_newest(backups, passphrase)
     source, files = _read_setup(newest, passphrase)
@@ -101,7 +105,6 @@ def unpack_setup(backup: Path, target: Path, passphrase: bytes) -> Path:
 
 
 def _read_setup(backup: Path, passphrase: bytes) -> tuple[Path, Files]:
-    from gaia_grpc.offline.recovery import find_cluster_id, is_encrypted, read_meta
 
     if is_encrypted(backup):
         if not passphrase:
@@ -288,7 +291,6 @@ def _find_archives(folder: Path) -> list[Path]:
 
 def _read_first(archives: list[Path], passphrase: bytes) -> tuple[Path, Files]:
     """Reads the first archive that the passphrase opens; else raises the error of the first."""
-    from gaia_grpc.offline.recovery import read_archive
 
     errors = []
     for archive in archives:
@@ -301,7 +303,6 @@ def _read_first(archives: list[Path], passphrase: bytes) -> tuple[Path, Files]:
 
 def _seal(folder: Path, files: Files, passphrase: bytes, opened: Path | None) -> Iterator[str]:
     """Writes the archive in place of `opened`, so that each passphrase has only one."""
-    from gaia_grpc.offline.recovery import write_archive
 
     archive = _archive(folder)
     if opened != archive and archive.exists():

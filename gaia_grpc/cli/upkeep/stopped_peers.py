@@ -4,8 +4,6 @@ Replaying the log of `--data-dir` takes as much memory as the peer, and a copy o
 temporary folder. Meanwhile the peer can't start.
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Iterator
@@ -14,6 +12,7 @@ from pathlib import Path
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.peers import BUG_STEPS, Answers
 from gaia_grpc.errors import GaiaError, StartupError
+lazy from gaia_grpc.offline.repair import find_failure
 
 IN_USE = "in use by another process"
 ATTEMPTS = 6
@@ -28,7 +27,6 @@ def check_log(data_dir: Path | None, answers: Answers) -> Iterator[Finding]:
     """
     if data_dir is None or not os.path.isfile(data_dir / "raft.db"):
         return
-    from gaia_grpc.offline.repair import find_failure
 
     subject = f"log in {data_dir}"
     for attempts_left in reversed(range(ATTEMPTS)):

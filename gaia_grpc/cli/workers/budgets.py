@@ -1,7 +1,5 @@
 """`gaia budgets`: caps on what the tasks of an account may cost."""
 
-from __future__ import annotations
-
 from decimal import Decimal, InvalidOperation
 from typing import Annotated
 

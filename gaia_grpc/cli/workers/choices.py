@@ -1,7 +1,5 @@
 """Reads the options of `gaia worker` that choose a model, and refuses what would be a guess."""
 
-from __future__ import annotations
-
 import math
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`gaia worker`: runs a grader or a module of the user's, or judges a grader."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated
 
@@ -11,6 +9,9 @@ from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.encoding_option import EncodingOption
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.errors import ConfigError
+lazy from gaia_grpc.cli.workers import choices
+lazy from gaia_grpc.cli.workers.evaluate import evaluate, read_marks
+lazy from gaia_grpc.cli.workers.running import Session, run_grader, run_module
 
 EVALUATE = "evaluate"
 FOR_MODELS = (
@@ -144,7 +145,6 @@ def worker(
     gaia worker myapp.tasks       imports the module and calls its setup(worker)
     gaia worker evaluate FOLDER   compares a grader with marks of people; or --classroom 5b
     """
-    from gaia_grpc.cli.workers import choices
 
     _refuse_misfits(context, target, folder)
     chosen = None
@@ -153,12 +153,9 @@ def worker(
             model, price, base_url, key_file, proxy, call_timeout, max_tokens, reasoning
         )
     if target == EVALUATE:
-        from gaia_grpc.cli.workers.evaluate import evaluate, read_marks
-
         exercises = read_marks(folder, cluster, classrooms or (), encoding)
         evaluate(exercises, chosen, answers, concurrency, json_output=json_output)
         return
-    from gaia_grpc.cli.workers.running import Session, run_grader, run_module
 
     usage, grace_time = choices.estimate(estimate), parse_duration("--grace", grace)
     session = Session(cluster, name, concurrency, specialty, limit, usage, grace_time)

@@ -1,7 +1,5 @@
 """`gaia worker evaluate`: how often a grader agrees with people."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from pathlib import Path

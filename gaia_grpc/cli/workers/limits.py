@@ -1,7 +1,5 @@
 """`gaia limits`: the rates and pauses that AI workers share."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any
 
 import typer

@@ -1,7 +1,5 @@
 """The embedded grader of `gaia up`: a child process. The cluster runs without it too."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

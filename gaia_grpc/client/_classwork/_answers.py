@@ -1,7 +1,5 @@
 """The calls of AnswerService that are about answers and marks."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import AsyncGenerator, AsyncIterator, Mapping, Sequence
 from typing import NamedTuple
@@ -139,7 +137,7 @@ class AnswersApi:
         )
         return pages(self._connection, lambda peer: peer.answers.ListAnswers, request, "answers")
 
-    def watch(self, classroom_id: str, question_id: str = "") -> AsyncGenerator[AnswerView, None]:
+    def watch(self, classroom_id: str, question_id: str = "") -> AsyncGenerator[AnswerView]:
         """Yields all questions and the answers to one: at once, and after each change."""
         request = answer_pb2.WatchAnswersRequest(classroom_id=classroom_id, question_id=question_id)
         return watch_answers(self._connection, request)

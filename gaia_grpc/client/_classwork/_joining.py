@@ -1,7 +1,5 @@
 """The calls of JoinService."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Mapping, Sequence
 from typing import Final
 
@@ -63,7 +61,7 @@ class JoiningApi:
         )
         return found
 
-    async def watch(self, classroom_id: str = "") -> AsyncGenerator[join_pb2.GetJoinResponse, None]:
+    async def watch(self, classroom_id: str = "") -> AsyncGenerator[join_pb2.GetJoinResponse]:
         """Yields the same at once, and after each change. It ends with the first error."""
         version = ""
         while True:

@@ -1,7 +1,5 @@
 """The calls of AnswerService that are about questions."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
 
 from gaia.answer.v1 import answer_pb2

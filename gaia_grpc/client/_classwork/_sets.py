@@ -1,7 +1,5 @@
 """The calls of AnswerService that are about sets of questions."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, AsyncIterator, Sequence
 
 from gaia.answer.v1 import answer_pb2
@@ -271,7 +269,7 @@ class SetsApi:
 
     def watch(
         self, classroom_id: str, set_id: str = "", *, with_places: bool = False
-    ) -> AsyncGenerator[SetView, None]:
+    ) -> AsyncGenerator[SetView]:
         """Yields all sets, with the questions and answers of one: at once, and after each change.
 
         Without `set_id` it has those of the sets that are open. `with_places` adds who is where.

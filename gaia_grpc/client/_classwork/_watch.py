@@ -1,7 +1,5 @@
 """Puts the changes that WatchAnswers sends together to whole pictures; reads that wait."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Callable, Sequence
 from contextlib import aclosing
 from typing import Any, NamedTuple
@@ -55,7 +53,7 @@ async def read_waiting(
 
 async def watch_answers(
     connection: Connection, request: answer_pb2.WatchAnswersRequest
-) -> AsyncGenerator[AnswerView, None]:
+) -> AsyncGenerator[AnswerView]:
     """Yields each picture that differs in more than its sets."""
     last = None
     async with aclosing(watch_sets(connection, request)) as views:
@@ -66,7 +64,7 @@ async def watch_answers(
 
 async def watch_sets(
     connection: Connection, request: answer_pb2.WatchAnswersRequest
-) -> AsyncGenerator[SetView, None]:
+) -> AsyncGenerator[SetView]:
     """Yields each picture that differs from the one before, over all reconnects."""
     known: dict[str, dict[str, Any]] = {name: {} for name in RECORDS}
     last = None

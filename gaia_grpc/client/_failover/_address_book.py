@@ -1,7 +1,5 @@
 """The supervisor's interface to the known peers. `PeerSet` is the part that programs may use."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from concurrent.futures import Future

@@ -4,21 +4,17 @@ A load balancer without health checks also sends calls to a frozen peer. An atte
 may also just be slow, so it is not cancelled. The call must be safe to repeat.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Awaitable, Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from gaia_grpc.client.calls._cleanup import shielded
-
-T = TypeVar("T")
 
 HEDGE_DELAY_S = 1.0
 
 
-async def hedged(
+async def hedged[T](
     attempt: Callable[[float], Awaitable[T | None]],
     timeout_s: float,
     delay_s: float = HEDGE_DELAY_S,

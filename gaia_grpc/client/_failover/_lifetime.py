@@ -4,8 +4,6 @@ It either cancels all tasks, as `asyncio.run` does, or waits for `asyncio.all_ta
 include the tasks of idle streams. asyncio announces neither, but a task of our own sees both.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """The retry loop of all calls and watches."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from abc import ABC, abstractmethod

@@ -3,8 +3,6 @@
 With a pause each, they would come back in random order, and later calls would overtake them.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Hashable
 from operator import itemgetter

@@ -4,8 +4,6 @@ Other responses wait behind that message, so a slow line needs a small one. But 
 several iterations of the event loop, so a busy program needs a large one.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 MIN_BYTES_PER_S = 125_000

@@ -1,7 +1,5 @@
 """When the search for a better link pings, opens trial streams, and opens new connections."""
 
-from __future__ import annotations
-
 from gaia_grpc.client._failover._link import MAX_PATIENCE_S, MIN_PATIENCE_S, TICK_S
 from gaia_grpc.client.channels import SILENT_S
 

@@ -5,8 +5,6 @@ next receipt ends the outcome. Otherwise the outcome is kept for 15 minutes like
 SDK's next attempt or the caller's.
 """
 
-from __future__ import annotations
-
 import secrets
 
 from gaia.batch.v1 import batch_pb2

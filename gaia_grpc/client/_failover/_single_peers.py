@@ -5,8 +5,6 @@ its peer in the metadata, and any other peer refuses it. It is then retried on a
 since a balancer of TCP keeps each connection at one peer.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Collection
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -14,11 +12,12 @@ from itertools import count
 from typing import Any
 
 import grpc
+from google.protobuf.message import Message
 
-from gaia_grpc.client._failover._hedging import HEDGE_DELAY_S, T, hedged
+from gaia_grpc.client._failover._hedging import HEDGE_DELAY_S, hedged
 from gaia_grpc.client.calls._cleanup import shielded
 from gaia_grpc.client.channels import PeerSet, Status
-from gaia_grpc.client.connection import Connection, Request, Response, UnaryMethod
+from gaia_grpc.client.connection import Connection, UnaryMethod
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.common.addresses import split_target
@@ -36,7 +35,7 @@ HEDGES = 20
 Found = dict[str, Status | Exception]
 
 
-async def call_peer(
+async def call_peer[Request: Message, Response: Message](
     connection: Connection,
     target: str,
     method: UnaryMethod[Request, Response],
@@ -63,7 +62,7 @@ async def call_peer(
 
 
 @asynccontextmanager
-async def reach_peer(
+async def reach_peer[T](
     connection: Connection,
     address: str,
     node_id: str,

@@ -4,8 +4,6 @@ The calls of one moment share a message. While two messages wait for responses, 
 gather, for a few milliseconds at most. Deadlines and silence are the job of `_link.py`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

@@ -4,8 +4,6 @@ The cluster ends a wait if its connection breaks, or if its peer does not accept
 gets that same outcome, so the rest of the wait needs a new request.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 FIRST_INTERVAL_S = 0.25

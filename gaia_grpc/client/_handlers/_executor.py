@@ -1,7 +1,5 @@
 """Executors on a worker's threads. A call that runs on after its cancellation is abandoned."""
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import os

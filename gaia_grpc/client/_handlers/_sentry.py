@@ -1,7 +1,5 @@
 """Gives each attempt its own scope in Sentry. It never imports Sentry."""
 
-from __future__ import annotations
-
 import contextvars
 import sys
 from collections.abc import Awaitable, Callable

@@ -6,8 +6,6 @@ keeps its connection and its locks until a full garbage collection. An idle work
 These collections take at most a fifth of the worker's time.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import sys

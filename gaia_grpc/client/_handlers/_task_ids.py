@@ -1,7 +1,5 @@
 """Adds the attribute `task_id` to the log records of handlers."""
 
-from __future__ import annotations
-
 import logging
 
 from gaia_grpc.client.jobs import current

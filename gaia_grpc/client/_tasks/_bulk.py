@@ -1,7 +1,5 @@
 """Typed calls that cancel, requeue and delete tasks by a filter."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from gaia.task.v1 import task_pb2

@@ -1,17 +1,15 @@
 """The headers of a task, which carry the OpenTelemetry context if the program uses that."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping
-from typing import TypeVar
 
 from gaia.task.v1 import task_pb2
+lazy from opentelemetry import context, propagate
+lazy from opentelemetry.propagate import inject
 
 from gaia_grpc.common.ids import is_plain_id
 from gaia_grpc.common.task_parts import MAX_HEADER_CHARACTERS, MAX_HEADERS
 
-New = TypeVar("New", task_pb2.NewTask, task_pb2.EnqueueTaskRequest)
 _TRACING = "opentelemetry.context"
 
 
@@ -21,11 +19,9 @@ def task_headers(headers: Mapping[str, str] | None) -> list[task_pb2.TaskHeader]
     return [task_pb2.TaskHeader(key=key, value=value) for key, value in sorted(headers.items())]
 
 
-def add_trace_context(task: New) -> New:
+def add_trace_context[New: (task_pb2.NewTask, task_pb2.EnqueueTaskRequest)](task: New) -> New:
     """Adds what fits and is not set yet: large baggage must not make an enqueue fail."""
     if _TRACING in sys.modules:
-        from opentelemetry.propagate import inject
-
         inject(found := dict[str, str]())
         for key, value in found.items():
             fits = len(task.headers) < MAX_HEADERS and len(value) <= MAX_HEADER_CHARACTERS
@@ -37,6 +33,4 @@ def add_trace_context(task: New) -> New:
 def attach_trace_context(headers: Mapping[str, str]) -> None:
     """Makes the caller's context current for the rest of this asyncio task."""
     if _TRACING in sys.modules:
-        from opentelemetry import context, propagate
-
         context.attach(propagate.extract(headers))

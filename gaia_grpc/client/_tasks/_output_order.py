@@ -5,8 +5,6 @@ of them is written when the output has reached that part's stored offset. An off
 reached, as after a change of code. The step then writes the rest when it returns.
 """
 
-from __future__ import annotations
-
 import threading
 from collections import deque
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Reads the output of a task as it is written, over all reconnects."""
 
-from __future__ import annotations
-
 import codecs
 from dataclasses import dataclass
 from typing import Any

@@ -3,8 +3,6 @@
 In an outage heartbeats fail too, and the worker retries until it is over.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Awaitable, Callable
 

@@ -1,7 +1,5 @@
 """Typed calls for schedules."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import AsyncIterator

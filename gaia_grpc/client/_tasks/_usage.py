@@ -1,18 +1,15 @@
 """Tokens and money of calls to a model."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from decimal import ROUND_CEILING, Decimal
 from numbers import Integral, Real
-from typing import TypeAlias
 
 from gaia.common.v1 import common_pb2
 
 from gaia_grpc.common.usage_bounds import MICROS, MOST_COST_MICROS, MOST_TOKENS
 from gaia_grpc.errors import FieldViolation, InvalidArgumentError
 
-Money: TypeAlias = float | Decimal
+type Money = float | Decimal
 """An amount in the currency that the budgets are in."""
 
 

@@ -1,7 +1,5 @@
 """The counters that a worker shows to its program."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 

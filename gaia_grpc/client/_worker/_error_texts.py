@@ -1,7 +1,5 @@
 """The text, type and traceback of an exception, as `FailTask` takes them."""
 
-from __future__ import annotations
-
 import os
 import traceback
 

@@ -1,7 +1,5 @@
 """Ends an attempt whose task this worker's code does not fit."""
 
-from __future__ import annotations
-
 import time
 from collections import OrderedDict
 

@@ -1,7 +1,5 @@
 """Lets cleanup finish in a task that anyio has cancelled, as Starlette and FastAPI do."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from contextlib import AbstractContextManager, nullcontext, suppress

@@ -1,7 +1,5 @@
 """Waits for futures without cancelling them."""
 
-from __future__ import annotations
-
 import asyncio
 from operator import methodcaller
 from typing import Any

@@ -4,8 +4,6 @@ The SDK returns the generated messages, which programs compare, copy and seriali
 break that, so the classes themselves get a read-only property.
 """
 
-from __future__ import annotations
-
 from operator import attrgetter
 
 from google.protobuf.message import Message

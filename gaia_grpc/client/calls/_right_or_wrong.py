@@ -4,8 +4,6 @@ The value of a metric is a count, so `correct` with False would be no answer at 
 who gets everything wrong would raise no alert.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from gaia.metrics.v1 import metrics_pb2

@@ -1,7 +1,5 @@
 """Text for people: foreign text in a form that the cluster accepts, and counts with their noun."""
 
-from __future__ import annotations
-
 import re
 
 _COLOUR_CODE = re.compile(r"\x1b\[[0-9;:]*[A-Za-z]")

@@ -1,7 +1,5 @@
 """WatchAnswers as a stream of changes. Each costs the same, however many answers there are."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Sequence
 from typing import Any, Final, NamedTuple
 
@@ -47,7 +45,7 @@ class Changes(NamedTuple):
 
 async def watch_changes(
     connection: Connection, request: answer_pb2.WatchAnswersRequest
-) -> AsyncGenerator[Changes, None]:
+) -> AsyncGenerator[Changes]:
     """Yields the changes of each moment together, over all reconnects."""
     update = Changes(True, answer_pb2.WatchAnswersResponse())
 

@@ -1,14 +1,14 @@
 """All items of a list call, however many pages they fill."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable
 from typing import Any
 
-from gaia_grpc.client.connection import Connection, Request, UnaryMethod
+from google.protobuf.message import Message
+
+from gaia_grpc.client.connection import Connection, UnaryMethod
 
 
-async def pages(
+async def pages[Request: Message](
     connection: Connection,
     method: UnaryMethod[Request, Any],
     request: Request,

@@ -1,17 +1,20 @@
 """SchoolService: typed calls. Each loads the contract itself, since most programs make none."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
-from typing import TYPE_CHECKING
+
+lazy from gaia.school.v1 import school_pb2
+lazy from gaia.school.v1.school_pb2 import (
+    CloseSchoolRequest,
+    FindSchoolRequest,
+    ListCellsRequest,
+    ListSchoolsRequest,
+    PutSchoolRequest,
+)
 
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
-
-if TYPE_CHECKING:
-    from gaia.school.v1 import school_pb2
 
 
 @checked_api
@@ -25,7 +28,6 @@ class SchoolsApi:
         self, school_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> school_pb2.PutSchoolResponse:
         """Makes this cell serve a school; raises `AlreadyExistsError` if another one does."""
-        from gaia.school.v1.school_pb2 import PutSchoolRequest
 
         return await self._connection.call(
             lambda peer: peer.schools.PutSchool,
@@ -37,7 +39,6 @@ class SchoolsApi:
         self, school_id: str, *, to: str = "", request_id: str = "", timeout: Seconds | None = None
     ) -> school_pb2.CloseSchoolResponse:
         """Ends this cell's service for a school. Its clients go on in the cell `to`."""
-        from gaia.school.v1.school_pb2 import CloseSchoolRequest
 
         return await self._connection.call(
             lambda peer: peer.schools.CloseSchool,
@@ -50,7 +51,6 @@ class SchoolsApi:
 
         Raises `NotFoundError` if there is none.
         """
-        from gaia.school.v1.school_pb2 import FindSchoolRequest
 
         answer = await self._connection.call(
             lambda peer: peer.schools.FindSchool,
@@ -61,7 +61,6 @@ class SchoolsApi:
 
     async def cells(self, *, timeout: Seconds | None = None) -> Sequence[school_pb2.Cell]:
         """Returns all cells by name; none if the peers have no cells file."""
-        from gaia.school.v1.school_pb2 import ListCellsRequest
 
         answer = await self._connection.call(
             lambda peer: peer.schools.ListCells, ListCellsRequest(), timeout=timeout
@@ -72,7 +71,6 @@ class SchoolsApi:
         self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
     ) -> AsyncIterator[school_pb2.School]:
         """Yields the schools of this cell by id, also those that it has closed."""
-        from gaia.school.v1.school_pb2 import ListSchoolsRequest
 
         request = ListSchoolsRequest(page_size=page_size, consistency=consistency)
         return pages(self._connection, lambda peer: peer.schools.ListSchools, request, "schools")

@@ -8,8 +8,6 @@ exits first, or if it retries after the old cell's deduplication period: 15 minu
 hour for a batch.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
@@ -50,7 +48,7 @@ class Doubts:
         except WrongCellError:
             self.settle(keys)  # a cell looks for a repetition before it looks at the school
             raise
-        except (UnavailableError, OverloadedError):
+        except UnavailableError, OverloadedError:
             # This says nothing about earlier calls.
             self.settle(key for key in keys if key not in earlier)
             raise

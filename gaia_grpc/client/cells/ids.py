@@ -8,8 +8,6 @@ An id without a cell refers to the school's current cell. A client without a sch
 part before the `@`.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from functools import cache
@@ -17,7 +15,6 @@ from typing import Any
 
 from google.protobuf.message import Message
 
-from gaia_grpc.client.connection import Request
 from gaia_grpc.errors import WrongCellError
 
 MARK = "@"
@@ -38,7 +35,7 @@ def add_cell(answer: Message, cell_id: str) -> None:
         _change(answer, lambda value: f"{value}{MARK}{cell_id}")
 
 
-def take_cell(request: Request) -> tuple[Request, str]:
+def take_cell[Request: Message](request: Request) -> tuple[Request, str]:
     """Returns the request with bare ids, and the cell that they named; empty if none did.
 
     Raises `WrongCellError` if they name several.

@@ -3,8 +3,6 @@
 An old answer does no harm: a cell refuses a school that lives elsewhere.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from typing import NamedTuple

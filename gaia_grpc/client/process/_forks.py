@@ -5,8 +5,6 @@ idle, and its handler gets a warning.
 The SDK can't turn grpcio's fork support off: that holds for all libraries in the process.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import os

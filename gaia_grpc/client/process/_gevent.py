@@ -6,8 +6,6 @@ refuse its queries, and a second loop could not start. A trace function of green
 and restores that state at each switch. The SDK's own loop needs the same under eventlet.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from asyncio import _enter_task, _get_running_loop, _leave_task, _set_running_loop

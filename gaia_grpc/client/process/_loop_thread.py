@@ -3,14 +3,12 @@
 Its event loop runs in a daemon thread, until the client is closed or the program ends.
 """
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import sys
 import threading
 from collections.abc import Callable, Coroutine
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from gaia_grpc.client.process._exits import after_exit_handlers, at_end_of_child
 from gaia_grpc.client.process._gevent import (
@@ -23,8 +21,6 @@ from gaia_grpc.client.process.home import Loop, is_forked, require_process
 from gaia_grpc.client.process.systems import result_of
 from gaia_grpc.common import event_loop
 from gaia_grpc.errors import FailedPreconditionError, GaiaError, UnavailableError
-
-R = TypeVar("R")
 
 CLOSED_DURING_CALL = "the client was closed during the call"
 PROGRAM_IS_ENDING = "the program is ending: make this call earlier, or in an atexit handler"
@@ -39,7 +35,7 @@ class LoopCalls:
         self.loop = loop
         self.is_stopped = False
 
-    def run(self, coroutine: Coroutine[Any, Any, R]) -> R:
+    def run[R](self, coroutine: Coroutine[Any, Any, R]) -> R:
         """See `Portal.run`."""
         # Not `run_coroutine_threadsafe`: Ctrl-C may come before it returns the future to cancel.
         waiting: concurrent.futures.Future[R] = concurrent.futures.Future()
@@ -51,7 +47,7 @@ class LoopCalls:
         finally:
             waiting.cancel()
 
-    async def run_async(self, coroutine: Coroutine[Any, Any, R]) -> R:
+    async def run_async[R](self, coroutine: Coroutine[Any, Any, R]) -> R:
         """The same as `run`, for a caller on any event loop."""
         try:
             if asyncio.get_running_loop() is self.loop and not self.is_stopped:
@@ -64,7 +60,7 @@ class LoopCalls:
                 raise
             raise UnavailableError(CLOSED_DURING_CALL) from None
 
-    def _submit(
+    def _submit[R](
         self,
         coroutine: Coroutine[Any, Any, R],
         waiting: concurrent.futures.Future[R],
@@ -91,7 +87,7 @@ class LoopCalls:
         if self.is_stopped:  # the loop may end before it starts the task
             waiting.cancel()
 
-    def _start_task(
+    def _start_task[R](
         self, coroutine: Coroutine[Any, Any, R], waiting: concurrent.futures.Future[R]
     ) -> None:
         """Starts the task on the loop. If the task or `waiting` is cancelled, so is the other."""
@@ -166,7 +162,7 @@ class ClientThread(Protocol):
 
     loop: Loop
 
-    def run(self, coroutine: Coroutine[Any, Any, R]) -> R: ...
+    def run[R](self, coroutine: Coroutine[Any, Any, R]) -> R: ...
 
     def stop(self) -> None: ...
 

@@ -4,8 +4,6 @@ gRPC's threads do not survive a fork, and its channels belong to the loop that o
 elsewhere they hang, fail or crash the process. So the SDK asks here before it uses gRPC.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 

@@ -1,7 +1,5 @@
 """Sends the last metrics of a program that ends without closing its client."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Stops a worker on Ctrl-C and SIGTERM, in the same way on all systems and event loops."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

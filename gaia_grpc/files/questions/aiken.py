@@ -8,8 +8,6 @@
 The line with the answer ends a question. Feedback below it is dropped.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections import deque

@@ -11,8 +11,6 @@ Besides the columns that an export writes, these are recognised:
 Several `question` columns, such as a passage and a question about it, are joined.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence

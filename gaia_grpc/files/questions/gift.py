@@ -9,8 +9,6 @@ A question also ends when the line after its `}` begins with a `::title::`. If e
 own line, a `=` inside an answer needs no backslash.
 """
 
-from __future__ import annotations
-
 import html
 import re
 import textwrap

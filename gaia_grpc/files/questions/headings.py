@@ -1,7 +1,5 @@
 """The words of tables of questions in English, German and Spanish, and the row that has them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

@@ -4,8 +4,6 @@ In one row, 2 may be the second choice, the third, or the choice `2`. So a readi
 no row is against it, and if two remain that differ, the teacher is asked.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

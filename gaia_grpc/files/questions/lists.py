@@ -1,7 +1,5 @@
 """Several choices in one cell: `Lima|Quito`, `["Lima", "Quito"]`, `a) Lima b) Quito`."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

@@ -3,8 +3,6 @@
 Lists keep their numbers, and code its indentation. `<u>a</u>` is `_a_`, and `<b>no</b>` is `*no*`.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Names the formats of questions that GAIA does not read, with a way to get one that it does."""
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

@@ -1,7 +1,5 @@
 """Writes a set as a table that is read back as the same set."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from gaia.answer.v1 import answer_pb2

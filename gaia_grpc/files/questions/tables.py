@@ -1,7 +1,5 @@
 """Questions as the rows of a table, which is read as a whole."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence

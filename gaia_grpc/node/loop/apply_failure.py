@@ -1,7 +1,5 @@
 """The log line for an entry that can't be applied: enough to find the bug, and no users' data."""
 
-from __future__ import annotations
-
 import traceback
 
 import structlog

@@ -5,8 +5,6 @@ itself with what the leader has applied, which heartbeats report. So while all p
 overloaded, none counts as behind, and no client moves in vain.
 """
 
-from __future__ import annotations
-
 import math
 from collections import deque
 

@@ -5,8 +5,6 @@ counted in ticks, and a stalled loop has no ticks. So a peer that was stopped fo
 mistake its own pause for a slow disk.
 """
 
-from __future__ import annotations
-
 MAINTENANCE_SYNCS = 4
 """A write may wait for this many extra syncs of a compaction or checkpoint."""
 

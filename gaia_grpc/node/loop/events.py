@@ -1,7 +1,5 @@
 """The events that an engine reports to its owner."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from gaia_grpc.errors import GaiaError

@@ -4,8 +4,6 @@ Each round of the log costs the same for one command or a hundred: a write and a
 and a message to and from each follower. A command that comes alone waits for nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 

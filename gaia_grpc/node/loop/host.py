@@ -1,7 +1,5 @@
 """The event loop that applies the log, as snapshots and reports about members need it."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from gaia_grpc.errors import GaiaError

@@ -15,8 +15,6 @@ A command is never applied in part: a new leader's first entry drops all pieces 
 leader (`state/requests/pieces.py`). On JetStream, `node/stream/pieces.py` sends them one at a time.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

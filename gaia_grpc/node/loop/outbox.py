@@ -11,8 +11,6 @@ heartbeat has the commit index. Heartbeats and read rounds never wait, as they s
 The first notice of an urgent entry does not wait either: people wait for it (`send_urgent`).
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Commands and reads that wait at a leader until the next turn."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

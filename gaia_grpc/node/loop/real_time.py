@@ -10,13 +10,10 @@ that no client gets a number of the old range.
 On JetStream, the NATS server and a majority of the running peers must both have reached the time.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import TypeAlias
 
 import structlog
 from gaia.command.v1 import command_pb2
@@ -64,7 +61,7 @@ class Clocks:
         )
 
 
-ReadClocks: TypeAlias = Callable[[], Awaitable[Clocks]]
+type ReadClocks = Callable[[], Awaitable[Clocks]]
 
 
 class RealTime:
@@ -136,7 +133,7 @@ class RealTime:
             try:
                 async with asyncio.timeout(self._timeout_s):
                     await check()
-            except (GaiaError, TimeoutError):
+            except GaiaError, TimeoutError:
                 pass  # the next check tries again
             except Exception:  # a bug here must not hold all clients for ever
                 log.exception("clock_check_failed")

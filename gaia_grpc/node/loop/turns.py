@@ -1,7 +1,5 @@
 """Runs the turns of an event loop: soon after something has come in, and at each tick."""
 
-from __future__ import annotations
-
 import asyncio
 from abc import ABC, abstractmethod
 

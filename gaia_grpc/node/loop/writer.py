@@ -5,8 +5,6 @@ thread writes all of them in one transaction. The event loop does not wait, so a
 acknowledgements but not heartbeats.
 """
 
-from __future__ import annotations
-
 import asyncio
 import queue
 import threading
@@ -15,15 +13,12 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TypeVar
 
 from gaia_grpc.common.disk_thread import LOG_THREAD
 from gaia_grpc.common.histogram import DISK_BOUNDS_S, Histogram
 from gaia_grpc.errors import GaiaError, StorageFailedError, StorageFullError
 from gaia_grpc.raft.types import EntryId, WriteBatch
 from gaia_grpc.storage.api import LogStorage
-
-_T = TypeVar("_T")
 
 FULL_RETRY_S = 0.5
 TIMES_KEPT = 100
@@ -204,7 +199,7 @@ class LogWriter:
             return False
         return True
 
-    def _call(self, callback: Callable[[_T], None], argument: _T) -> None:
+    def _call[T](self, callback: Callable[[T], None], argument: T) -> None:
         assert self._loop is not None  # noqa: S101 - set by start, before the thread runs
         try:
             self._loop.call_soon_threadsafe(callback, argument)

@@ -1,7 +1,5 @@
 """Asks the voters for their wall clocks."""
 
-from __future__ import annotations
-
 import asyncio
 
 from gaia_grpc.errors import GaiaError

@@ -9,8 +9,6 @@ for its own snapshot still accepts writes, and its log grows; under a quota, eac
 fills it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Collection
 

@@ -5,8 +5,6 @@ data directory by its uuid. At that moment it becomes part of the leader's clust
 empty log.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 import structlog

@@ -5,8 +5,6 @@ Whatever relies on a member's disk asks here. A member that stores nothing eithe
 catching up and needs only time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from gaia_grpc.config import PeerConfig

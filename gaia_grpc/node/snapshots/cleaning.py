@@ -9,8 +9,6 @@ A cleaning takes a snapshot of the whole state, and any teacher can cause one. S
   log is idle. It only chooses a place in a round, so a wrong clock prevents no cleaning.
 """
 
-from __future__ import annotations
-
 DELAY_MS = 1_000
 """Lets followers get the deletion's entry, or they would need the snapshot."""
 PAUSE_MS = 30_000

@@ -4,8 +4,6 @@ A restart reads one snapshot, and a log of up to about 64 MiB or half the snapsh
 is larger.
 """
 
-from __future__ import annotations
-
 from gaia_grpc.config import StorageConfig
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.loop.engine import Engine

@@ -1,7 +1,5 @@
 """Tells what a snapshot holds. It reads record by record, and builds no state."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ freeing so many records at once takes as long. So this module empties the large 
 of time. Then it cuts the references between the tables, which leaves nothing for the collector.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections import deque

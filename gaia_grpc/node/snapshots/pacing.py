@@ -14,8 +14,6 @@ hurry for `QUICK_MS`. So a snapshot that needs to hurry for 20 s is complete bef
 grown by 45 % of its limit, unless the log grows so quickly that the snapshot hurries all the time.
 """
 
-from __future__ import annotations
-
 SLICE_S, MAX_SLICE_S = 0.001, 0.010
 HURRIED_PAUSE_S = 0.001
 GENTLE_PAUSE_S = 0.004

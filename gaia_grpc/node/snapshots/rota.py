@@ -5,8 +5,6 @@ which they share: no message is needed, a restart changes nothing, and nobody wa
 is down. A turn only brings a snapshot forward, so the limits hold under any load.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 ROUND_MS = 24_000

@@ -1,7 +1,5 @@
 """Snapshot files on their way between peers, at both ends."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import contextmanager, suppress
@@ -190,7 +188,7 @@ async def open_newest(
         return None
     try:
         reader = await disk.run(partial(store.open, info.meta))
-    except (NotFoundError, StorageFullError):
+    except NotFoundError, StorageFullError:
         # A newer one has just replaced it, or no file can be opened now: the core asks again.
         return None
     except StorageDamagedError as error:

@@ -5,8 +5,6 @@ on disk. Nothing else is asked of it. An entry that was appended may come late, 
 Each carries its identity, by which the replicas skip a repetition.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds out why nothing comes back from a stream: no server answers, or they lost entries."""
 
-from __future__ import annotations
-
 import asyncio
 
 from gaia_grpc.errors import NotFoundError, StorageDamagedError, UnavailableError

@@ -1,7 +1,5 @@
 """Returns the `LogStream` that --engine names. Only here nats-py is loaded."""
 
-from __future__ import annotations
-
 from gaia_grpc.config import StreamConfig
 from gaia_grpc.config.peer import parse_engine
 from gaia_grpc.errors import StartupError

@@ -1,10 +1,7 @@
 """Repeats what may not work the first time: calls of servers that start, and cancellations."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 import structlog
 
@@ -14,12 +11,11 @@ from gaia_grpc.errors import NotFoundError, StartupError, UnavailableError
 from gaia_grpc.node.stream.api import RefusedError
 
 _AGAIN_S = 0.2
-Result = TypeVar("Result")
 
 log = structlog.get_logger("gaia.node")
 
 
-async def insist(config: StreamConfig, call: Callable[[], Awaitable[Result]]) -> Result:
+async def insist[Result](config: StreamConfig, call: Callable[[], Awaitable[Result]]) -> Result:
     """Repeats a call that raises `UnavailableError` or `NotFoundError`, for `stream.start_ms`.
 
     Servers list a new stream before they can find it. A refusal becomes `StartupError` at once.

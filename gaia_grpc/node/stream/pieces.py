@@ -6,8 +6,6 @@ piece waits until the one before it is applied. The state machine drops all piec
 is skipped; the command then begins again.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 

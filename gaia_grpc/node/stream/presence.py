@@ -4,8 +4,6 @@ Nobody keeps a list of them: they come and go. One that leaves on purpose says s
 silent is reported as lost, and forgotten after an hour.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ All replicas skip the same ones, since the decision depends on nothing but the s
 is part of each snapshot.
 """
 
-from __future__ import annotations
-
 import json
 
 WINDOW = 1_024

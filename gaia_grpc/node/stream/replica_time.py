@@ -5,8 +5,6 @@ nothing. No clock runs far past the last entry: while the servers of the stream 
 time stands still. It catches up by the replica's and the servers' wall clocks.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 

@@ -5,8 +5,6 @@ entry further. So after half of an entry's pause the sender waits until the serv
 has sent. The other half begins then.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import uuid

@@ -1,7 +1,5 @@
 """Snapshots of a cell beside its stream, where every replica finds the newest one."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

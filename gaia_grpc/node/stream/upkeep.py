@@ -3,8 +3,6 @@
 It connects the parts of a replica, and implements `ReplicaEvents`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import uuid
 from collections.abc import Callable, Coroutine

@@ -5,8 +5,6 @@ aside, with the list of shifts that they include. One rename makes them valid, a
 do then can be repeated.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -3,8 +3,6 @@
 A day may take a tenth of the size. So a caller in a loop can't push out all earlier days at once.
 """
 
-from __future__ import annotations
-
 import errno
 import shutil
 from pathlib import Path

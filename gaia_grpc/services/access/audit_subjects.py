@@ -3,8 +3,6 @@
 A read is logged once in 5 minutes for each student, access token, kind of call and peer.
 """
 
-from __future__ import annotations
-
 import unicodedata
 from collections.abc import Callable, Iterable, Iterator
 from functools import cache

@@ -4,8 +4,6 @@ Commands and queries carry both, so that the state can judge them where they sta
 that several callers share runs in a task of its own, so each of its items has an `Origin`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field

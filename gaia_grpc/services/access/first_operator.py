@@ -4,8 +4,6 @@ The founding peer makes a token before its start and keeps it in `operator.json`
 has no operator, that token becomes the one of the principal `operator`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 
@@ -37,7 +35,7 @@ async def appoint_first_operator(replicated: ReplicatedLog, token: str) -> None:
                 await appoint(replicated, PRINCIPAL, hashlib.sha256(token.encode()).digest())
                 log.info("first_operator", principal=PRINCIPAL)
             return
-        except (UnavailableError, OutcomeUnknownError):
+        except UnavailableError, OutcomeUnknownError:
             await asyncio.sleep(PAUSE_S)
 
 

@@ -1,7 +1,5 @@
 """JoinPeer: a machine with a join token becomes a member of a secure cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from gaia.access.v1 import access_pb2

@@ -4,8 +4,6 @@ The replicated log must not get an entry for each call. So each peer knows only 
 served, and whoever asks takes the newest answer. A file keeps the times over a restart.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 from collections.abc import Callable, Iterable, Mapping

@@ -4,8 +4,6 @@ Ten seconds' worth may come at once. What a limit refuses is not counted, and cl
 Operators and open clusters have no such limits. The settings `access.*` change them.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Hashable, Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """JoinService: codes, the holds of devices on names, and the classes that teachers make."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator
 from typing import Any, Final

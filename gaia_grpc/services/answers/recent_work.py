@@ -3,8 +3,6 @@
 That call would compute the same response again, only to find the version unchanged.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from copy import copy

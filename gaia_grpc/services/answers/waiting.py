@@ -1,7 +1,5 @@
 """Reads that wait for a change. Such a call costs nothing until one of its topics is touched."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from contextlib import suppress

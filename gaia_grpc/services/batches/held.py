@@ -1,7 +1,5 @@
 """Calls of one stream or batch, while they wait for their turn in `Arrivals`."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -5,8 +5,6 @@ one message at a time, in the size that it asks for. So nothing piles up in the 
 network or a proxy, where later responses could not pass it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

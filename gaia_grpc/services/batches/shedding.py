@@ -4,8 +4,6 @@ At several times its capacity, a peer refuses most calls. It can store metrics o
 the refusals leave, so they must be cheap.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -3,11 +3,9 @@
 It passes `port/calls.py`, so that it has the same limits, deadline and errors.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
 import grpc
 from gaia.batch.v1 import batch_pb2
@@ -17,7 +15,7 @@ from gaia_grpc.services.port.calls import UnaryCall
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.error_table import CallFailed, WireError, row_of, to_wire
 
-Result: TypeAlias = bytes | batch_pb2.BatchedResult
+type Result = bytes | batch_pb2.BatchedResult
 """A serialized response, or an error."""
 
 

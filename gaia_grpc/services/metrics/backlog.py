@@ -10,21 +10,16 @@ grows here and not in the log, where a request for help would wait behind it.
 A command may be lost, or its entry may leave batches. So its subjects are reserved until it ends.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Collection, Hashable, Iterable
 from itertools import count, islice
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from gaia.metrics.v1 import metrics_pb2
 
 
 class HasSubjects(Hashable, Protocol):
     subjects: frozenset[str]
-
-
-Call = TypeVar("Call", bound=HasSubjects)
 
 
 def subjects_of(batches: Iterable[metrics_pb2.MetricBatch]) -> frozenset[str]:
@@ -36,7 +31,7 @@ def subjects_of(batches: Iterable[metrics_pb2.MetricBatch]) -> frozenset[str]:
     return frozenset(found)
 
 
-class _Lane(Generic[Call]):
+class _Lane[Call: HasSubjects]:
     def __init__(self) -> None:
         self.calls: OrderedDict[Call, int] = OrderedDict()
         """In the order of their turns, each with the number of its arrival."""
@@ -58,7 +53,7 @@ class _Lane(Generic[Call]):
                     del self.by_subject[subject]
 
 
-class Backlog(Generic[Call]):
+class Backlog[Call: HasSubjects]:
     """The waiting calls of one peer; not thread-safe."""
 
     def __init__(self) -> None:

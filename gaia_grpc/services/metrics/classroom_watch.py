@@ -8,8 +8,6 @@ An update that is too large for one message is sent in several. Only the last on
 so a client that lost the connection in between does not take a part for the whole.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

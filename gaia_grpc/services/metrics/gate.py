@@ -8,8 +8,6 @@ time than those rejected before it; otherwise all would return at once and be re
 and times belong to this peer alone and are not replicated.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -4,8 +4,6 @@ Long waits alone don't show that: behind a slow disk the event loop is idle, and
 they end at once. Nor does a busy loop alone, since callers that wait for each response fill it too.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 

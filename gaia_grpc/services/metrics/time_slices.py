@@ -6,8 +6,6 @@ rounds would then exceed the time that a leader has. So each of these calls wait
 next step. Each round runs as many as fit into a time slice, in the order in which they came.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import deque

@@ -1,12 +1,9 @@
 """The waits of calls with `may_wait`: which call has them, and what ends them early."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass
 from functools import partial
-from typing import Generic, TypeVar
 
 from gaia.metrics.v1 import metrics_pb2
 
@@ -23,8 +20,6 @@ RELEASE_EVERY_S = 0.125
 """Delayed responses leave together, since a thread that is woken for each one costs more."""
 MAX_DELAYED_BATCHES = 8
 """A call with more already saves enough calls, and a delay would fill its sender's buffers."""
-
-Call = TypeVar("Call", bound=Hashable)
 
 
 @dataclass(slots=True)
@@ -64,7 +59,7 @@ def wait_of(
     return Wait(connection, timeout_s / 2, may_delay, now_s)
 
 
-class Waits(Generic[Call]):
+class Waits[Call: Hashable]:
     """The calls of one peer that may wait, from their arrival to their response."""
 
     def __init__(

@@ -1,7 +1,5 @@
 """Shows the certificates of a secure peer in a server of Python's own `ssl`."""
 
-from __future__ import annotations
-
 import ssl
 import tempfile
 from pathlib import Path

@@ -9,15 +9,12 @@ The probes need no token, like gRPC's health check. Kubernetes can't call that o
 The page is written in pieces, so that other work goes on in between.
 """
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from collections.abc import Callable, Iterable
 from http import HTTPStatus
 from http.client import HTTPException, HTTPMessage, parse_headers
 from io import BytesIO
-from typing import TYPE_CHECKING
 
 import structlog
 from gaia.access.v1 import access_pb2
@@ -39,9 +36,7 @@ from gaia_grpc.services.client_port import ClientPort
 from gaia_grpc.services.monitoring.certificates import ServedCertificates
 from gaia_grpc.services.monitoring.families import families
 from gaia_grpc.services.monitoring.reading import Reader
-
-if TYPE_CHECKING:
-    from gaia_grpc.tls.ports import PeerCredentials
+lazy from gaia_grpc.tls.ports import PeerCredentials
 
 PATH = "/metrics"
 READY_PATH = "/ready"
@@ -130,7 +125,7 @@ class MetricsPage:
             writer.write(_response(status, body, is_head=head.startswith(b"HEAD ")))
             async with asyncio.timeout(TIMEOUT_S):
                 await writer.drain()
-        except (OSError, TimeoutError, asyncio.IncompleteReadError, asyncio.LimitOverrunError):
+        except OSError, TimeoutError, asyncio.IncompleteReadError, asyncio.LimitOverrunError:
             pass  # the client left, or sent no request
         finally:
             self._connections -= 1

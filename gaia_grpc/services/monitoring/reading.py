@@ -1,7 +1,5 @@
 """Collects the numbers of one peer for one answer, without waiting for other peers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

@@ -8,8 +8,6 @@ The three parts wrap what a peer has anyway: its calls, its log and its storage.
 traces pays nothing.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import threading

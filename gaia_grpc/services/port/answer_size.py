@@ -1,9 +1,6 @@
 """Keeps answers below the 4 MiB that gRPC clients accept by default."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 
 from gaia.task.v1 import task_pb2
 from google.protobuf.message import Message
@@ -13,10 +10,8 @@ MAX_ANSWER_SIZE_BYTES = 3 << 20
 MAX_ERRORS_SIZE_BYTES = 256 << 10
 """Room for the errors in an answer with many tasks."""
 
-Record = TypeVar("Record", bound=Message)
 
-
-def divide(records: Iterable[Record]) -> list[list[Record]]:
+def divide[Record: Message](records: Iterable[Record]) -> list[list[Record]]:
     """Returns the records in parts that each fit into one message; at least one part."""
     parts: list[list[Record]] = [[]]
     size_bytes = 0

@@ -25,8 +25,6 @@ Its other refused calls get a bare CANCELLED, which costs half as much.
 Clients whose calls a proxy puts on one connection share one turn.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -1,7 +1,5 @@
 """The work that a peer has begun and not finished, such as tasks to add and metrics to store."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections import OrderedDict

@@ -1,7 +1,5 @@
 """Binds the ports of a peer."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import socket

@@ -8,8 +8,6 @@ So concurrent claims can exceed a budget by the size of their payloads. Pages of
 still being read, and results that wait within `RunBatch`, are not counted.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Errors that end a stream, and say where its client can go on."""
 
-from __future__ import annotations
-
 from gaia.alert.v1 import alert_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2

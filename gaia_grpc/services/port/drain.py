@@ -7,8 +7,6 @@ have sent headers without recording it, and such a stream can never be closed. R
 one answer finish normally.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Refuses to start a peer without TLS on an address that others can reach."""
 
-from __future__ import annotations
-
 from gaia_grpc.common.addresses import is_loopback
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import ConfigError, StartupError

@@ -1,7 +1,5 @@
 """The leader's client address, for the trailer of every answer."""
 
-from __future__ import annotations
-
 import time
 
 from gaia_grpc.node.api import ReplicatedLog

@@ -1,7 +1,5 @@
 """Ids and other values in the metadata of a call."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from gaia_grpc.common.channels import WRONG_PEER

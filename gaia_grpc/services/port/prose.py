@@ -1,7 +1,5 @@
 """Cleans and cuts text that only people read, so that it makes no call fail."""
 
-from __future__ import annotations
-
 import re
 
 CUT = "\N{HORIZONTAL ELLIPSIS}"

@@ -4,8 +4,6 @@ grpcio alone answers INTERNAL, or sends no details. It also parses all requests 
 one round of the event loop. Small calls and heartbeats would wait for all large ones in each round.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass

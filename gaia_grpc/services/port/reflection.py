@@ -7,8 +7,6 @@ The stubs lack comments and JSON names, so tools would show neither. `make proto
 a file beside each stub.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 from importlib import resources

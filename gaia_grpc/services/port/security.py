@@ -1,14 +1,11 @@
 """The start of a secure peer: its certificates, its first operator, and its way into a cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import structlog
 from gaia.access.v1 import access_pb2
@@ -26,10 +23,10 @@ from gaia_grpc.errors import ConfigError, StartupError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency, ReplicatedLog
 from gaia_grpc.services.access.certificates import report_certificates
 from gaia_grpc.services.access.first_operator import appoint_first_operator, is_secure
-
-if TYPE_CHECKING:
-    from gaia_grpc.tls.folder import TlsFolder
-    from gaia_grpc.tls.ports import PeerCredentials
+lazy from gaia_grpc.tls.folder import TlsFolder, create
+lazy from gaia_grpc.tls.join_token import JoinToken
+lazy from gaia_grpc.tls.joining import become_member
+lazy from gaia_grpc.tls.ports import PeerCredentials
 
 OPERATOR_FILE = "operator.json"
 LOOK_S = 1.0
@@ -60,8 +57,6 @@ def open_tls(
             )
         _check_founder(config)
         _create(path, now())
-    from gaia_grpc.tls.folder import TlsFolder  # an open peer needs no cryptography
-    from gaia_grpc.tls.ports import PeerCredentials
 
     own = dict(config.peers).get(config.node_id, "")
     addresses = (config.listen, config.advertise, config.peer_listen, own)
@@ -90,7 +85,6 @@ def missing_tls(config: PeerConfig) -> str:
 
 
 def _create(path: Path, now: datetime) -> None:
-    from gaia_grpc.tls.folder import create
 
     try:
         create(path, now)
@@ -142,9 +136,6 @@ async def _enter_cluster(
         if config.secure and config.bootstrap and is_new:
             await asyncio.to_thread(_forget_bootstrap, config)
     elif config.join_token and is_new:
-        from gaia_grpc.tls.join_token import JoinToken
-        from gaia_grpc.tls.joining import become_member
-
         request = access_pb2.JoinPeerRequest(
             node_id=config.node_id,
             peer_address=dict(config.peers)[config.node_id],

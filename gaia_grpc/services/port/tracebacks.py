@@ -6,8 +6,6 @@ so an overloaded peer would gather hundreds of megabytes of such cycles. Those t
 (`node/collecting.py`) would never be freed.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 

@@ -1,7 +1,5 @@
 """One cell as this peer last heard of it: its schools, and whether it answers."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from typing import Any, Final

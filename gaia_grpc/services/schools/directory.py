@@ -3,8 +3,6 @@
 The answers may be old, and that is safe: a cell refuses schools that live elsewhere.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from contextlib import suppress

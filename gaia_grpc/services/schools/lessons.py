@@ -1,7 +1,5 @@
 """LessonService: lists the records of lessons, and ends a lesson at a teacher's word."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from gaia.lesson.v1 import lesson_pb2

@@ -1,7 +1,5 @@
 """SchoolService: which schools live in this cell, and in which cell another school lives."""
 
-from __future__ import annotations
-
 from gaia.command.v1 import command_pb2, query_pb2
 from gaia.school.v1 import school_pb2
 

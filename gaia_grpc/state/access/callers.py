@@ -8,8 +8,6 @@ A caller that is removed and added again is another owner. Its earlier idempoten
 tasks, unless it follows their type.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Invitations: secrets with which machines may join a secure cluster until their end."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Final
 

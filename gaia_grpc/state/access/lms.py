@@ -6,8 +6,6 @@ A name stays with its issuer while classrooms have its prefix, also after a remo
 has other people under the same ids, and they would get these classes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final

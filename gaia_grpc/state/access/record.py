@@ -1,11 +1,9 @@
 """A principal with its credentials. Records are replaced as a whole and never changed."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.access.v1 import access_pb2
 from gaia.command.v1 import access_record_pb2
@@ -23,7 +21,7 @@ DOOR: Final = access_pb2.ROLE_DOOR
 CALLER: Final = access_pb2.ROLE_CALLER
 ROLES: Final = (OPERATOR, TEACHER, WORKER, APP, READER, DOOR, CALLER)
 
-Role: TypeAlias = access_pb2.Role.ValueType
+type Role = access_pb2.Role.ValueType
 ID_PREFIX: Final = "c-"
 
 

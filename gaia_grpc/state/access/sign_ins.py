@@ -3,8 +3,6 @@
 Each sign-in removes up to 50 whose last token has expired.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -3,8 +3,6 @@
 The state knows each token by its SHA-256 only. So no log, snapshot or backup holds a secret.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace

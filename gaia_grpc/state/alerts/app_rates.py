@@ -5,10 +5,8 @@ gives the same alerts at any time. If there are too many apps, the one that taug
 longest time is dropped, those of replays first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1 import metrics_record_pb2
 
@@ -23,7 +21,7 @@ from gaia_grpc.state.windows.timelines import LIVE
 
 MOST_APPS: Final = 1_000
 
-Place: TypeAlias = tuple[str, str]
+type Place = tuple[str, str]
 """(timeline_id, app_name)."""
 UNKNOWN: Final = AppRate(round(any_1.MODEL.base_rate * MICRO))
 """An app that has sent nothing yet. Never changed."""

@@ -10,8 +10,6 @@ to a teacher of the student's classroom like any new one. In a secure cluster it
 from level 14 on, because its figures are those of the former classroom.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Final

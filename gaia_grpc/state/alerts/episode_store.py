@@ -7,11 +7,9 @@ no new one opens for `alert.cooldown`, unless it is more severe or the student i
 This file only stores them; episodes.py decides what happens.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1 import metrics_record_pb2
 
@@ -19,7 +17,7 @@ from gaia_grpc.state.base.snapshot import Frozen
 
 TICK_MS: Final = 5_000
 
-EpisodeKey: TypeAlias = tuple[str, str, str, str]
+type EpisodeKey = tuple[str, str, str, str]
 """(timeline_id, student_id, app_name, pattern group)."""
 
 

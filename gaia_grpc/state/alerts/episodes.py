@@ -13,8 +13,6 @@ MEDIUM or above. Below feature level 3 only the group of errors exists.
 From level 29 on, listing.py weighs all of this against the student's right answers.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2

@@ -10,8 +10,6 @@ request ends a mute and is pushed. Only a teacher mutes, so a student who keeps 
 causes at most one push for each action of a teacher.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2

@@ -24,8 +24,6 @@ Further rules:
 - The risk of a listed alert is checked every 5 s. A change of 15 % causes an UPDATED event.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

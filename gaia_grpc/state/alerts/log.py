@@ -6,15 +6,13 @@ subscriber's query costs only what its own classroom produced. A query scans a l
 events and returns how far it got, so a subscriber with few events continues from there.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import deque
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from heapq import merge
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import metrics_record_pb2
@@ -106,7 +104,7 @@ def select_by(
 OPERATIONAL: Final = "\n"
 """Stands for the timeline in the orders of operational alerts; no id can hold it."""
 
-Scope: TypeAlias = tuple[str, str]
+type Scope = tuple[str, str]
 """(timeline_id, classroom_id), with an empty classroom for the whole timeline."""
 
 

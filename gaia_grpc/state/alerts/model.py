@@ -12,11 +12,9 @@ From level 29 on, the severity of a failing student has a floor, and that of any
 most LOW (listing.py). The floor is checked every 5 s too.
 """
 
-from __future__ import annotations
-
 from binascii import crc32
 from collections.abc import Callable, Sequence
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import metrics_record_pb2
@@ -67,13 +65,11 @@ CHECK_SLOT_MS: Final = 250
 SEPARATOR: Final = "\n"
 """Separates student and app in the key of a timer; no id can hold it."""
 
-ModelEstimate: TypeAlias = AppEstimate | Estimate
-AnyEstimate: TypeAlias = ModelEstimate | prior_model.Estimate
-Follower: TypeAlias = Callable[
-    [Timeline, Key, StudentWindow | None, ModelEstimate | None, bool], None
-]
+type ModelEstimate = AppEstimate | Estimate
+type AnyEstimate = ModelEstimate | prior_model.Estimate
+type Follower = Callable[[Timeline, Key, StudentWindow | None, ModelEstimate | None, bool], None]
 """Gets the window, None if it was dropped, its estimate, and whether a timer caused the call."""
-Place: TypeAlias = tuple[str, str, str]
+type Place = tuple[str, str, str]
 """(timeline_id, student_id, app_name)."""
 
 

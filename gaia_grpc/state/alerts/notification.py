@@ -12,8 +12,6 @@ the same rule, if the roster has another one. With `alert.weigh_answers`, an ale
 to LOW notifies nobody. A teacher who mutes one alert mutes the student (student_limits.py).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

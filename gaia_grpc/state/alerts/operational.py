@@ -12,8 +12,6 @@ A peer repeats its report about a certificate every day. So that alert ends if t
 Beyond `MOST_OPEN` alerts of one kind, all others share one with the subject `*`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final

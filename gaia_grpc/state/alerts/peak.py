@@ -4,8 +4,6 @@ The worst is its highest severity, and within that its highest risk. The last ex
 describe the student's recovery instead.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2

@@ -6,11 +6,9 @@ possible. The push times of the last minute are part of the state; the waiting a
 the records.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Callable
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1 import metrics_record_pb2
 
@@ -18,9 +16,9 @@ from gaia_grpc.state.base.snapshot import Frozen, Section, records_section
 
 MINUTE_MS: Final = 60_000
 
-Owner: TypeAlias = tuple[str, str]
+type Owner = tuple[str, str]
 """(timeline_id, `teacher/<id>` or `classroom/<id>`)."""
-Rank: TypeAlias = tuple[int, float, int]
+type Rank = tuple[int, float, int]
 """(-severity, -confidence, number of the alert); the lowest comes first."""
 
 

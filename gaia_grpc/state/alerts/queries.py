@@ -1,10 +1,7 @@
 """Queries for alerts: pages of them, newest first, and their events after a sequence."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import partial
-from typing import TypeVar
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import query_pb2
@@ -19,10 +16,8 @@ DEFAULT_EVENTS, MOST_EVENTS = 100, 1_000
 NOTHING_BELOW = 1 << 62
 """Higher than every number."""
 
-Item = TypeVar("Item")
 
-
-def newest_first(
+def newest_first[Item](
     body: alert_pb2.ListAlertsRequest | alert_pb2.ListInterventionsRequest,
     below: Callable[[int], Iterable[int]],
     select: Callable[[int], Item | None],

@@ -1,7 +1,5 @@
 """The record of one alert. A snapshot stores its content once, in its newest event."""
 
-from __future__ import annotations
-
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import metrics_record_pb2
 

@@ -4,8 +4,6 @@ Events have no log time of their own. So the highest numbers of each day are kep
 is dropped at once. Records from before this feature level count for its first day.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Sequence
 from typing import Final, NamedTuple

@@ -4,11 +4,9 @@ A record is kept while it is open or one of its events is retained. `listener` i
 change, so that notification.py can keep its counts; they depend on the records alone.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import metrics_record_pb2
@@ -33,10 +31,10 @@ SEVERITY_WORDS: Final[Mapping[int, str]] = {
     alert_pb2.SEVERITY_CRITICAL: "critical",
 }
 
-Change: TypeAlias = alert_pb2.AlertChange.ValueType
-Listener: TypeAlias = Callable[[AlertRecord, alert_pb2.Alert | None], None]
+type Change = alert_pb2.AlertChange.ValueType
+type Listener = Callable[[AlertRecord, alert_pb2.Alert | None], None]
 """Called with a record and its alert after a change; None if the record was removed."""
-Recorder: TypeAlias = Callable[[int, alert_pb2.Alert, Change], None]
+type Recorder = Callable[[int, alert_pb2.Alert, Change], None]
 """Called with the number of a live alert of a student, the changed alert, and the change."""
 
 

@@ -10,8 +10,6 @@ ones. Limit and mute end with the lesson. When a snooze expires, a pushed alert 
 student throughout is pushed again.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2

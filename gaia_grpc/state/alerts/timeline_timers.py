@@ -6,11 +6,8 @@ timeline has a heap in the same order, which runs up to a time before the clock 
 records and settings, so a restored peer sets the same ones.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Callable
-from typing import TypeAlias
 
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.timers import Timer
@@ -18,9 +15,9 @@ from gaia_grpc.state.windows.timelines import LIVE
 
 TIMER_US = 20
 
-DueHandler: TypeAlias = Callable[[str, int | str, int], None]
+type DueHandler = Callable[[str, int | str, int], None]
 """Called with the timeline, the key, and the time up to which its timers are due."""
-Place: TypeAlias = tuple[str, int | str]
+type Place = tuple[str, int | str]
 """(kind, key)."""
 
 

@@ -9,8 +9,6 @@ From level 30 on, where answers are weighed (listing.py), a run that the pattern
 them. Right answers outweigh a slower run, unless it consists of texts.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from gaia.alert.v1 import alert_pb2

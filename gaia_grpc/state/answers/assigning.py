@@ -3,8 +3,6 @@
 A reopened set includes its revealed questions, and meanwhile no student can read its right answers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from typing import Final
 

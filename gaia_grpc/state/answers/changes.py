@@ -3,8 +3,6 @@
 This is a peer's own note. No snapshot has it, and no command depends on it.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from itertools import takewhile
 from typing import Final

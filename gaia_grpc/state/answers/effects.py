@@ -17,8 +17,6 @@ open after the teacher has ended the lesson. It ends when a later answer is corr
 corrected, or when the first of its three answers is 15 minutes old.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from functools import partial

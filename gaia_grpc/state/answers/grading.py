@@ -14,8 +14,6 @@ letter, which alerts the operators. One that produced no proposal adds a `gaia.r
 `fair_key` of both types stands for the classroom.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final

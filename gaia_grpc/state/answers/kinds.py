@@ -4,8 +4,6 @@ If a change of a question's unit or form makes an earlier answer invalid, that a
 teacher. A free answer has the state RECEIVED.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """What teachers, apps and workers read of questions and answers."""
 
-from __future__ import annotations
-
 from binascii import crc32
 from bisect import bisect_right
 from collections.abc import Mapping

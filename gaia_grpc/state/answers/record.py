@@ -1,20 +1,18 @@
 """One question and one answer in memory, and their messages."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia.answer.v1 import answer_pb2
 from gaia.command.v1 import answer_record_pb2
 
-Verdict: TypeAlias = answer_pb2.Verdict.ValueType
+type Verdict = answer_pb2.Verdict.ValueType
 NO_VERDICT: Final = answer_pb2.VERDICT_UNSPECIFIED
 CORRECT: Final = answer_pb2.VERDICT_CORRECT
 WRONG: Final = answer_pb2.VERDICT_WRONG
-Outcome: TypeAlias = answer_pb2.Outcome.ValueType
+type Outcome = answer_pb2.Outcome.ValueType
 OUTCOMES: Final = {CORRECT: answer_pb2.OUTCOME_CORRECT, WRONG: answer_pb2.OUTCOME_WRONG}
 
 CHOICE: Final = answer_pb2.QUESTION_KIND_CHOICE

@@ -4,8 +4,6 @@ A student's result is this plus her stored answers (scores.py). So a new mark or
 question reaches the result without a second copy that could differ.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The results of students in sets: what deleted answers have left, plus the stored answers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The commands and queries of sets. A set names its questions; table.py changes those."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 

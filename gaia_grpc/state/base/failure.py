@@ -4,8 +4,6 @@ Operators send its message to developers, so it holds nothing from users. That r
 the original exception: a `KeyError` quotes its key, which may be a student's name.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from gaia_grpc.errors import InvariantError

@@ -9,9 +9,7 @@ which of them the caller still listens to. Each sees the same grant, and only th
 cancels the wait.
 """
 
-from __future__ import annotations
-
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1 import command_pb2
 
@@ -24,8 +22,8 @@ MAX_ATTEMPTS: Final = 16
 """Attempts that a wait tells apart. All further ones share a number, and never count as gone."""
 LEFT: Final = -1
 
-Request: TypeAlias = command_pb2.ClaimTasks | command_pb2.AcquireLock
-Cancellation: TypeAlias = command_pb2.CancelClaimWait | command_pb2.CancelLockWait
+type Request = command_pb2.ClaimTasks | command_pb2.AcquireLock
+type Cancellation = command_pb2.CancelClaimWait | command_pb2.CancelLockWait
 
 
 class Wait:

@@ -1,17 +1,14 @@
 """Finds the records that have been idle longest, without a look at the others."""
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 from operator import itemgetter
-from typing import Generic
 
-from gaia_grpc.state.base.sorted_keys import Key
+from gaia_grpc.state.base.sorted_keys import Ordered
 
 
-class IdleOrder(Generic[Key]):
+class IdleOrder[Key: Ordered]:
     """Keys in the order of their last use."""
 
     __slots__ = ("_latest_ms", "_used_ms")

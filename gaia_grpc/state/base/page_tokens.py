@@ -3,8 +3,6 @@
 No peer keeps anything for a token. So it works on every peer and after any failure.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

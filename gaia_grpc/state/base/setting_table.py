@@ -1,7 +1,5 @@
 """The rows of the settings: (name, kind, default, minimum, maximum, description)."""
 
-from __future__ import annotations
-
 ROWS: tuple[tuple[str, str, str, str, str, str], ...] = (
     # --- sessions
     ("session.heartbeat_interval", "duration", "10s", "50ms", "1h",

@@ -4,8 +4,6 @@ Parts encode the messages of their sections. The record around each message is o
 They are written by hand here, so that no message is encoded twice.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Sequence
 

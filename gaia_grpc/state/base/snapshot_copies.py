@@ -5,10 +5,8 @@ metrics this would delay the command by a millisecond; a copy is only a few slic
 removed record needs no copy: the snapshot still refers to it, and it does not change any more.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 
 class Stamped(Protocol):
@@ -18,10 +16,7 @@ class Stamped(Protocol):
     """Number of the last snapshot that needs no copy of the record any more; 0 before the first."""
 
 
-Record = TypeVar("Record", bound=Stamped)
-
-
-class Copies(Generic[Record]):
+class Copies[Record: Stamped]:
     """The records of one table as they are when `freeze` is called."""
 
     __slots__ = ("_active", "_copy", "_encode", "_number", "_saved")

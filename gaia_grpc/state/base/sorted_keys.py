@@ -4,12 +4,10 @@ A heap would have to keep removed keys until they reach its top. After a bulk ca
 the log would then meet them all.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator
 from itertools import chain, islice
-from typing import Any, Generic, Protocol, TypeVar
+from typing import Any, Protocol
 
 BLOCK_KEYS = 512
 """A block is split beyond this, so an insertion or a removal moves only a few KiB."""
@@ -19,10 +17,7 @@ class Ordered(Protocol):
     def __lt__(self, other: Any, /) -> bool: ...
 
 
-Key = TypeVar("Key", bound=Ordered)
-
-
-class SortedKeys(Generic[Key]):
+class SortedKeys[Key: Ordered]:
     """Distinct keys in sorted blocks. The division into blocks is no state."""
 
     __slots__ = ("_blocks", "_bounds")

@@ -1,18 +1,13 @@
 """Drops items after a time, in the order in which they were added, a limited number at once."""
 
-from __future__ import annotations
-
 from array import array
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from itertools import chain, islice, starmap
-from typing import Generic, TypeVar
 
 from gaia_grpc.state.base.commands import CATCH_UP_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.timers import Timer
-
-Item = TypeVar("Item")
 
 STEP_MS = 1_000
 """Sweeps happen on whole seconds of log time: a timer for each item would add log entries."""
@@ -24,7 +19,7 @@ CATCH_UP_MS = 20
 BLOCK_ITEMS = 512
 
 
-class _Queue(Generic[Item]):
+class _Queue[Item]:
     """Items with their expiry times, in blocks that only grow: a snapshot need not copy them."""
 
     __slots__ = ("_blocks", "_last", "_start", "length")
@@ -86,7 +81,7 @@ class _Queue(Generic[Item]):
         return max(islice(times, self._start, None), default=0)
 
 
-class Sweep(Generic[Item]):
+class Sweep[Item]:
     """A queue of items with an expiry time each, in work time.
 
     If a setting was shortened, a later item may expire earlier; it still waits for those before it,

@@ -1,7 +1,5 @@
 """Log times as protobuf messages."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from google.protobuf.timestamp_pb2 import Timestamp

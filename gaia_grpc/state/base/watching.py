@@ -6,21 +6,16 @@ pages. So a watch is never further behind than one page, however many records th
 costs as much as the messages that it sends and the changes since the last step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import Generic, TypeVar
 
 from gaia.command.v1 import query_pb2
 
-from gaia_grpc.state.base.changes import Change, ChangeLog, Mark, Stub
+from gaia_grpc.state.base.changes import Change, ChangeLog
 
 EXAMINED_PER_STEP = 2_000
 """Records or changes that a step examines: about a millisecond."""
-
-Record = TypeVar("Record")
 
 
 class Kind(Enum):
@@ -55,7 +50,7 @@ class Step:
 
 
 @dataclass(slots=True)
-class Selection(Generic[Record, Mark]):
+class Selection[Record, Mark]:
     """The table of a watch, and its filter."""
 
     records_after: Callable[[int], Iterable[Record]]
@@ -69,7 +64,7 @@ class Selection(Generic[Record, Mark]):
     """Returns the first position from this one on whose change may concern the watch."""
 
 
-def next_step(
+def next_step[Mark, Stub, Record](
     log: ChangeLog[Mark, Stub],
     applied_index: int,
     place: query_pb2.WatchPlace | None,
@@ -94,7 +89,7 @@ def next_step(
     return step
 
 
-def _add_changes(
+def _add_changes[Mark, Stub, Record](
     log: ChangeLog[Mark, Stub],
     applied_index: int,
     step: Step,
@@ -126,7 +121,7 @@ def _add_changes(
         step.more = True
 
 
-def _event_kind(
+def _event_kind[Mark, Stub, Record](
     log: ChangeLog[Mark, Stub],
     change: Change[Mark, Stub],
     position: int,
@@ -144,7 +139,7 @@ def _event_kind(
     return None
 
 
-def _add_existing(
+def _add_existing[Mark, Record](
     applied_index: int, step: Step, limit: int, selection: Selection[Record, Mark]
 ) -> None:
     place = step.place

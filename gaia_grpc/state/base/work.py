@@ -6,19 +6,15 @@ entry with many items stops when its work is done. The rest comes with a later e
 sends batches and calls again, timers stay due, and a `Backlog` keeps the effects of a command.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Collection, Iterable
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from gaia.command.v1 import snapshot_pb2
 
 from gaia_grpc.state.base.commands import SHARES_LEVEL
 from gaia_grpc.state.base.snapshot import Part, list_section
-
-if TYPE_CHECKING:
-    from gaia_grpc.state.base.timers import Timers
+lazy from gaia_grpc.state.base.timers import Timers
 
 ENTRY_US: Final = 25_000
 FRESH_US: Final = 3_000

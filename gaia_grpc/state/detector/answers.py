@@ -5,11 +5,9 @@ right answers and hints count by their values. Metrics of one instant have no or
 answers are taken to come first.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Callable
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia_grpc.state.detector.channels import ACCURACY_TYPE, ERROR_TYPES, accuracy_micro
 from gaia_grpc.state.windows.packing import MICRO
@@ -23,7 +21,7 @@ NEVER: Final = -1
 HINT_TYPES: Final = ("hint",)
 """A student's request for `help` is no hint. It has an alert of its own."""
 
-Answer: TypeAlias = tuple[int, int, int]
+type Answer = tuple[int, int, int]
 """(time, wrong part, number of answers), the last two in millionths."""
 
 
@@ -50,9 +48,9 @@ class Answers(NamedTuple):
         return self.wrong + self.right
 
 
-Split: TypeAlias = Callable[[int], tuple[int, int]]
+type Split = Callable[[int], tuple[int, int]]
 """Maps a value to its wrong part and number of answers, in millionths."""
-Total: TypeAlias = Callable[[int, int], tuple[int, int]]
+type Total = Callable[[int, int], tuple[int, int]]
 
 
 def _error(value: int) -> tuple[int, int]:

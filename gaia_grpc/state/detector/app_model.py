@@ -19,8 +19,6 @@ The usual error rate is that of one app and classroom. It is kept until the stud
 there for `lesson.retention`.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import compress
 from typing import Final, NamedTuple

@@ -18,8 +18,6 @@ The 5 minutes went badly if the student gave at least 5 answers, and errors plus
 an alert requires a higher risk.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

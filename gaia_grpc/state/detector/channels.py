@@ -7,8 +7,6 @@ in any order of arrival.
 A new type changes results, so it needs a new feature level: see TESTING.md.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Mapping
 from types import MappingProxyType

@@ -11,8 +11,6 @@ last error comes. So the worst one does not depend on the order. At one instant,
 come before errors. Of very many errors only the newest are read (`StudentWindow.ranges`).
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The text says what happened, what is usual for this student, and how often stude
 confidence stayed stuck. It never names a feeling.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

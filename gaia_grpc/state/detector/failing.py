@@ -7,8 +7,6 @@ for the 5 in a row. Otherwise, 5 right answers *outweigh* a pattern, which is th
 The ratio is the one by which base rates are learnt (app_rate.py). Both counts are settings.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 

@@ -12,14 +12,12 @@ shrinkage (struggle_model.py) keeps a window without decisions at the base rate.
 data: without any it is None and adds nothing.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from types import MappingProxyType
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia_grpc.state.detector.answers import RANGE_US, VALUES_A_US
 from gaia_grpc.state.detector.channels import (
@@ -76,7 +74,7 @@ FEATURES: Final = (
 )
 """Snapshots store values in this order, so a new feature comes last."""
 
-Values: TypeAlias = tuple[float | None, ...]
+type Values = tuple[float | None, ...]
 """In the order of `FEATURES`."""
 
 

@@ -15,8 +15,6 @@ The model uses only + - * / and comparisons on floats, and a table for the logis
 every machine gets the same bits.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final
 

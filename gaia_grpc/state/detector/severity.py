@@ -17,8 +17,6 @@ owner calls `step` at each evaluation, and at multiples of 5 s of the timeline's
 The groups are many wrong answers, hints, and no right answer for a minute.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Final, Protocol

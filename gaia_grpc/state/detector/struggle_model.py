@@ -17,8 +17,6 @@ The model uses only + - * / and comparisons on floats, with tables for exp and l
 gets the same bits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final, NamedTuple

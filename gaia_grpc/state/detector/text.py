@@ -1,7 +1,5 @@
 """Writes the evidence and text of an alert, below feature level 3. Also formats numbers."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.alert.v1 import alert_pb2

@@ -16,8 +16,6 @@ Sums and squares are stored, so that late metrics are added exactly. Percentiles
 `ranked` says how many metrics they cover.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from math import gcd
@@ -96,7 +94,7 @@ def figures_of(series: Series, first: int, last: int, *, ranked: bool) -> Figure
     figures = Figures(
         count=last - first,
         total=sum(ascending),
-        squares=sum(map(mul, ascending, ascending)),
+        squares=sum(map(mul, ascending, ascending, strict=False)),
         minimum=ascending[0] if ranked else min(ascending),
         maximum=ascending[-1] if ranked else max(ascending),
         first_ms=series.times[first],

@@ -10,12 +10,10 @@ are none if every metric adds the same, such as keypresses of 1. A channel with 
 seconds takes about 30 bytes in 5 minutes; an empty one takes none.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from math import gcd
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia_grpc.state.detector.channels import CHANNELS, PLACES_OF, evidence
 from gaia_grpc.state.history import varints
@@ -26,9 +24,9 @@ STEP_MS: Final = 5_000
 MAX_STEPS: Final = 1 << 20
 """More than a window of any length has, so a larger count means damage."""
 
-Column: TypeAlias = dict[int, tuple[int, int]]
+type Column = dict[int, tuple[int, int]]
 """Step -> (metrics, sum)."""
-Inputs: TypeAlias = dict[int, Column]
+type Inputs = dict[int, Column]
 """Position of the channel in `CHANNELS` -> its column. Neither order means anything."""
 
 

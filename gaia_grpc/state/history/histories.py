@@ -13,8 +13,6 @@ hold late ones. Metrics older than all that is kept are only counted, by the cal
 Nothing here is called below feature level 3.
 """
 
-from __future__ import annotations
-
 from binascii import crc32
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Past windows in a snapshot: the packed records unchanged, in pieces."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

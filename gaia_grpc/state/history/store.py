@@ -11,8 +11,6 @@ of the earliest end are dropped at once for every student: `floor_ms` rises to t
 on no answer includes them. Their bytes are freed at the next look at their student.
 """
 
-from __future__ import annotations
-
 import heapq
 from array import array
 from bisect import bisect_left

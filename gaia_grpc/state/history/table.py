@@ -4,8 +4,6 @@ An answer joins packed windows with those that are not packed yet, so no reader 
 It leaves out expired data, whether or not its bytes are freed already.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """Past windows that are not packed yet, computed from the rolling window."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 

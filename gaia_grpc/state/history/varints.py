@@ -1,7 +1,5 @@
 """Whole numbers of any size as bytes, 7 bits each, the lowest first."""
 
-from __future__ import annotations
-
 import sys
 
 from gaia_grpc.common.wire import read_varint, varint

@@ -7,18 +7,16 @@ has no end.
 A device is remembered only while one of its answers or their result is kept, so it needs no timer.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1.join_record_pb2 import DeviceRecord, DevicesRecord, HoldRecord
 
 from gaia_grpc.state.answers.store import AnswerStore
 from gaia_grpc.state.base.snapshot import Frozen, records_section
 
-Edges: TypeAlias = tuple[int, ...]
+type Edges = tuple[int, ...]
 ALL_ANSWERS: Final[Edges] = (0,)
 MAX_SPANS: Final = 10
 """Of a remembered device. A span ends only where another device has handed in."""

@@ -1,7 +1,5 @@
 """The one rule for whether a student works at home. Such work begins no lesson."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

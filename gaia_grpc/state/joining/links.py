@@ -4,8 +4,6 @@ A link needs no hold, so it never takes a name away from a device in the classro
 secret: the address that a student gets also has a tag, which only web processes can make.
 """
 
-from __future__ import annotations
-
 from base64 import b32encode
 from bisect import bisect_left, insort
 from collections.abc import Callable, Collection, Iterator, Mapping

@@ -3,8 +3,6 @@
 A record is only replaced as a whole and never changed. So a snapshot needs no copies of records.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Collection, Iterator, Mapping
 from typing import Final, NamedTuple

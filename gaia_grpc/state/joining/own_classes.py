@@ -4,8 +4,6 @@ The cluster draws all ids, so a teacher can't give herself another class's stude
 are deleted as by DeleteStudentData. That looks through all tables, so each takes a whole entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from hashlib import sha256
 from typing import Final

@@ -4,12 +4,10 @@ A reporter sends only changes. One lease vouches for all its students, so being 
 write for each of them. The lease runs on work time: an outage of the cluster turns nobody offline.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from heapq import nsmallest
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.answer.v1.answer_pb2 import SET_STATE_DRAFT, Place
 from gaia.command.v1 import command_pb2, join_record_pb2, query_pb2
@@ -31,7 +29,7 @@ PLACE_US: Final = 40
 LEASE_TIMER: Final = "reporter"
 OFFLINE_TIMER: Final = "place"
 
-Key: TypeAlias = tuple[str, str]
+type Key = tuple[str, str]
 """(classroom_id, student_id)"""
 
 

@@ -4,8 +4,6 @@ Late metrics may lengthen a lesson. Those that fall into none create a new lesso
 existing lessons are never merged.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from dataclasses import dataclass, field
 from operator import attrgetter

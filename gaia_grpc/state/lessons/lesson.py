@@ -4,8 +4,6 @@ While they change, they are kept one by one. That is a cache and no state: no an
 shows which rows are packed.
 """
 
-from __future__ import annotations
-
 import sys
 from bisect import bisect_left
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ begins when she was listed, and ends when the alert falls to low or ends. An ale
 her has one entry. Below that level, every alert has one.
 """
 
-from __future__ import annotations
-
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.alerts.episode_alerts import is_void

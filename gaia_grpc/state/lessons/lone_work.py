@@ -6,8 +6,6 @@ work together. Those at home do not count (level 27; see joining/home.py).
 A student works from her first work until `lesson.silence` after her last.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable
 from typing import Final

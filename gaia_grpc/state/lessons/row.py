@@ -1,7 +1,5 @@
 """One student in one lesson, and its packed form of about 25 bytes, plus 15 for each alert."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The lessons of all classrooms: their retention, their limit, deletion and snapshots."""
 
-from __future__ import annotations
-
 import sys
 from bisect import bisect_left, insort
 from collections import deque

@@ -9,11 +9,9 @@ least recently used go first. Without records of lessons, a rate is deleted afte
 the estimates are slightly worse than the measured ones.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Callable, Sequence
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia.command.v1 import lesson_record_pb2
 
@@ -27,7 +25,7 @@ MAX_LEVELS: Final = 100_000
 """About 50 MB. The one that was not used for longest goes first."""
 ERASED_AT_ONCE: Final = 2_000
 
-Place: TypeAlias = tuple[str, str, str]
+type Place = tuple[str, str, str]
 """(student_id, app_name, classroom_id)."""
 
 

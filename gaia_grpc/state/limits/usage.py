@@ -1,7 +1,5 @@
 """Amounts of tokens and money."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from gaia.common.v1 import common_pb2
@@ -26,7 +24,7 @@ class Amount(NamedTuple):
         return Amount(*[min(a + b, MOST_IN_A_SUM) for a, b in zip(self, other, strict=True)])
 
     def at_least(self, other: Amount) -> Amount:
-        return Amount(*map(max, self, other))
+        return Amount(*map(max, self, other, strict=False))
 
     def message(self) -> common_pb2.Usage | None:
         """Returns None for nothing, so that records without usage keep their bytes."""

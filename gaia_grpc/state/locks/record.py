@@ -1,7 +1,5 @@
 """A lock and a wait for a lock, in memory and as records of a snapshot."""
 
-from __future__ import annotations
-
 from collections import OrderedDict
 
 from gaia.command.v1 import snapshot_pb2

@@ -4,8 +4,6 @@ At any log index a lock has at most one holder. Each holding has a higher token 
 holdings of any lock. So a free lock needs no record: the next token does not depend on it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right, insort
 from collections.abc import Iterator, Sequence
 from itertools import takewhile

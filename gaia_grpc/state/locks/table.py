@@ -5,8 +5,6 @@ it has the lock, and learns the truth only when it asks. So each holding has a t
 is rejected here, and the store that the lock protects can compare tokens too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from gaia.command.v1 import command_pb2, query_pb2

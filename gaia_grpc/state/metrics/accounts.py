@@ -5,11 +5,9 @@ or with names that differ, has the ids that it sends. A later account is a stude
 its full id. Apps do not compete: each vendor has a home page, and takes the ids from the school.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Collection, Sequence
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia.command.v1 import command_pb2, metrics_record_pb2
 
@@ -21,7 +19,7 @@ MAX_ACCOUNTS: Final = 100_000
 """About 50 MB. The one that was not used for longest goes first."""
 ERASED_AT_ONCE: Final = 2_000
 
-Place: TypeAlias = tuple[str, str]
+type Place = tuple[str, str]
 """(student_id, app_name)."""
 
 

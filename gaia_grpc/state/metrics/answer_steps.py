@@ -1,7 +1,5 @@
 """A window's right and wrong answers over time, in steps that a page can draw."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.metrics.v1 import metrics_pb2

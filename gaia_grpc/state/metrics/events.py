@@ -10,8 +10,6 @@ So events are runs of bytes, in two orders, with 40 bytes an event together:
     buckets   by hash: whether an event is known. They are rebuilt from the chunks.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 from hashlib import sha256

@@ -4,8 +4,6 @@ The batch is acknowledged, and counts for its window and its lessons at once. On
 here at a time, so an app that sends such batches faster than they are written is slowed down.
 """
 
-from __future__ import annotations
-
 from base64 import b64decode, b64encode
 from itertools import compress
 

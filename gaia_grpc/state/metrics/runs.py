@@ -5,8 +5,6 @@ one student and one window, so its rights, limits and alerts need to be checked 
 further a cluster falls behind, the longer the runs get, and the less each batch costs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Final
 

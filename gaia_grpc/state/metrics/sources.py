@@ -12,8 +12,6 @@ record may be one that was dropped, so it is refused.
 Bounds: epochs a source, sources in all and of one principal, and the work time without a batch.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ the highest sequence of each epoch stays, with the gaps below it. The source's i
 it may name a student.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections import OrderedDict
 from typing import Final, NamedTuple, Protocol

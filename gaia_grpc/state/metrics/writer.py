@@ -9,13 +9,11 @@ result. It goes into its past window (`history/`) if that is kept. A batch costs
 type of metric and a few list operations a metric, however many students there are.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import compress
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
@@ -51,7 +49,7 @@ EVICTION_US: Final = 50
 NOTHING_LATE: Final = LatePlan(AT_ALL_TIMES, 0)
 
 
-Counts: TypeAlias = tuple[int, int, int, int]
+type Counts = tuple[int, int, int, int]
 """The metrics of a batch as `BatchResult` counts them: accepted, late, expired, over the limit."""
 
 

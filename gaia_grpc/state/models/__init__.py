@@ -5,8 +5,6 @@ changes; a new fit is a new file. A cluster can't choose a model that is newer t
 level, so all peers know the chosen one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Final

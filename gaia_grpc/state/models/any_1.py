@@ -5,8 +5,6 @@ app; alerts/app_rates.py learns how often students of an app struggle. The calib
 reliability were counted on students that were left out. Features without a weight are not read.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia_grpc.state.models.form import Model, Weight

@@ -4,8 +4,6 @@ It is fitted to no data, so its confidence ranks students and is no measured fre
 rate lies between two figures: 0.038 coded by observers in classrooms, and 0.077 in algebra lessons.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia_grpc.state.models.form import Model, Weight

@@ -1,7 +1,5 @@
 """The parts of a model. `make fit` writes models as data; a released model never changes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

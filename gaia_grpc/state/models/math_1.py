@@ -6,8 +6,6 @@ calibrated and counted on students that were left out. Typing is in none of thes
 no weight.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia_grpc.state.models.form import Model, Weight

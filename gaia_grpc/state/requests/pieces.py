@@ -6,8 +6,6 @@ those of a command that its leader gave up when the next piece comes. Their memo
 by what one leader accepts at a time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 

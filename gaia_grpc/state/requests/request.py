@@ -1,7 +1,5 @@
 """The caller and the request_id of a command."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from gaia.command.v1 import command_pb2

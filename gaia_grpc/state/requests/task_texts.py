@@ -3,8 +3,6 @@
 The task's id, state and times stay, so a retry still gets its outcome and applies nothing twice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Iterable, Sequence
 from operator import attrgetter
 from typing import Final

@@ -1,7 +1,5 @@
 """Finds the teachers whose ids are mail addresses, in any letter case."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

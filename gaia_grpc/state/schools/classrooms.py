@@ -3,13 +3,11 @@
 A record is only replaced as a whole and never changed. So a snapshot needs no copies of records.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.classroom.v1 import classroom_pb2
 from gaia.command.v1 import command_pb2, query_pb2, snapshot_pb2
@@ -43,7 +41,7 @@ from gaia_grpc.state.schools.table import SchoolTable
 PAGE_MEMBERS: Final = 20_000
 """A page of classrooms ends after this many members, with a token for the next one: about 2 ms."""
 
-Index: TypeAlias = dict[str, tuple[str] | list[str]]
+type Index = dict[str, tuple[str] | list[str]]
 """Person -> ids of the person's classrooms, sorted. Its keys have no fixed order.
 
 People with one classroom share a tuple, so that a large import makes no object for each."""

@@ -1,7 +1,5 @@
 """Keeps an import's facts about a classroom for the next one. The cluster compares no digest."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 

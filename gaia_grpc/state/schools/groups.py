@@ -7,16 +7,14 @@ A limited teacher can't end the lesson, move seats, type names or let students j
 reword or delete a question that another group has answered.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
 from gaia.command.v1 import snapshot_pb2
 
 from gaia_grpc.state.base.snapshot import Part, Section
 
-Entries: TypeAlias = Mapping[str, tuple[str, ...]]
+type Entries = Mapping[str, tuple[str, ...]]
 """Member -> ids of groups, sorted."""
 
 

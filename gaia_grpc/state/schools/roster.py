@@ -1,7 +1,5 @@
 """The record of one classroom: from a command, as a message, and in a snapshot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final

@@ -6,8 +6,6 @@ and operational alerts, and may read each other's tasks.
 Metrics for another school's classroom are refused with NOT_YOUR_CLASS.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -4,8 +4,6 @@ A student who leaves the roster keeps the seat unseen until the next plan, so th
 and its correction cost no teacher the plan. A plan is only replaced as a whole and never changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 

@@ -4,8 +4,6 @@ A record belongs to the school of its classroom. One without a classroom belongs
 whose rosters name its student. What belongs to no school is there for all of them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from gaia_grpc.state.schools.classrooms import ClassroomTable

@@ -4,8 +4,6 @@ Apply checks the school of each call at its place in the log. So a peer that lag
 client with an old address, never writes for a school that has moved.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

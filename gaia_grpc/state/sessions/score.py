@@ -1,7 +1,5 @@
 """Scores how well a session fits a task: by affinity, free capacity and health."""
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple

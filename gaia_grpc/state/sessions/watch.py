@@ -1,7 +1,5 @@
 """The messages of a watch over sessions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from gaia.command.v1 import query_pb2

@@ -6,8 +6,6 @@ was replaced, and calls that were refused. It is state, so that a peer which res
 snapshot still knows what it owes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Counts of records for monitoring. They name no student, session or teacher."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final

@@ -5,8 +5,6 @@ the teachers of a later classroom with the same id would see whatever stayed. On
 lessons stay, marked so that no teacher sees them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from gaia.classroom.v1 import classroom_pb2

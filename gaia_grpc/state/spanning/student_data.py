@@ -10,8 +10,6 @@ state no longer knows whom it has deleted. So for a day, any text about an unkno
 task or student sets `late_index`, and each peer then cleans its disk again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, Final
 

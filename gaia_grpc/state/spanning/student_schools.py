@@ -1,7 +1,5 @@
 """Keeps a call that names no school from taking the children of two schools for one student."""
 
-from __future__ import annotations
-
 from gaia_grpc.common.ids import name_first
 from gaia_grpc.state.answers.table import AnswerTable
 from gaia_grpc.state.base import refusal

@@ -3,8 +3,6 @@
 One without a school is in reach like a record without a classroom (schools/sight.py).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -12,8 +12,6 @@ whose flow has continued or completed without them. A deletion skips those of a 
 completed, which would run them again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ From `TASK_ERASURE_LEVEL` on, a read adds the dependency's own error. A stored c
 the dependency's deletion.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

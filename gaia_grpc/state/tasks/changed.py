@@ -1,7 +1,5 @@
 """Collects the tasks that an entry changes, and tells their watches at its end."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from gaia_grpc.state.base import topics

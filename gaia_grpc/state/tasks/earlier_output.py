@@ -7,8 +7,6 @@ keeps them until its claim ends. A finished task keeps them as long as it is kep
 The indexes and timers follow from the tasks and the retentions, so they are in no snapshot.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Final
 

@@ -11,8 +11,6 @@ No deletion removes a key. An enqueue with it still returns the old id, and that
 response has the key itself for request.retention.
 """
 
-from __future__ import annotations
-
 import hashlib
 from bisect import bisect_right
 from struct import Struct

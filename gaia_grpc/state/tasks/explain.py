@@ -4,11 +4,8 @@ The queue's index tells which task a session would get next. So an explanation c
 claim, however many tasks wait. Only the sessions of the page are explained.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Mapping
-from typing import TypeAlias
 
 from gaia.command.v1 import query_pb2
 from gaia.task.v1 import task_pb2
@@ -62,7 +59,7 @@ NEEDS: Mapping[int, str] = {
     HOLDS_SUSPECT: "to end its other task whose worker was lost twice; it runs one at a time",
 }
 
-Kind: TypeAlias = tuple[str, int, bool]
+type Kind = tuple[str, int, bool]
 MOST_NAMED = 8
 """Dependencies, or types of tasks, that an explanation names."""
 

@@ -1,7 +1,5 @@
 """The conditions that a list of tasks and a bulk action share."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """GetFlowState: reads the task that an enqueue with `ensure` would return, without a write."""
 
-from __future__ import annotations
-
 from gaia.command.v1 import query_pb2
 from gaia.task.v1 import task_pb2
 

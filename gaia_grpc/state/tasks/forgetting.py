@@ -9,8 +9,6 @@ depends on one of the student's unfinished tasks fails. A worker stops a running
 seconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The events and the last error of each task. Both are cut when the queue is overdrawn."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from gaia.task.v1 import task_pb2

@@ -6,8 +6,6 @@ hold lasts until an attempt ends in another way.
 The first delay is 1 s, and each further one is twice as long, up to a minute.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Final
 

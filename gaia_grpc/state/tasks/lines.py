@@ -9,18 +9,15 @@ Within a line, a child has the place of its root. That changes no turn of anothe
 A task that is released or retried is placed directly behind the head.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from collections.abc import Callable
-from typing import TypeAlias
 
 from gaia_grpc.state.base.sorted_keys import SortedKeys
 from gaia_grpc.state.tasks.pending_index import PendingIndex
 from gaia_grpc.state.tasks.record import Share, Task
 
-LineKey: TypeAlias = tuple[str, str, str, str, int, bool]
-Line: TypeAlias = OrderedDict[int, tuple[Task, Share]]
+type LineKey = tuple[str, str, str, str, int, bool]
+type Line = OrderedDict[int, tuple[Task, Share]]
 """By task number, the head first."""
 
 

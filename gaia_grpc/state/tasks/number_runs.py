@@ -5,8 +5,6 @@ checksum of its type. So a change of state costs one assignment, and a search ru
 This index follows from the tasks, so it is in no snapshot.
 """
 
-from __future__ import annotations
-
 import zlib
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator

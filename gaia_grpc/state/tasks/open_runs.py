@@ -1,7 +1,5 @@
 """The unfinished tasks of each schedule, also triggered and requeued ones. It is no state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from gaia_grpc.state.tasks.record import OPEN_STATES, Task, task_id_of

@@ -4,8 +4,6 @@ Callers see a pause as a field of the type's policy. It is stored apart, so that
 puts its policies at each start ends no pause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 

@@ -15,8 +15,6 @@ cancelling them.
 docs/background/guarantees.md has the promises, and tests/state/tasks/queue_model/ checks them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL, WOKEN_PLACE_LEVEL

@@ -6,8 +6,6 @@ keys of read messages move to one scope for the task's life, where a repeated me
 Like the other children of the round, they are no longer needed, and expire after their retention.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from gaia.command.v1 import command_pb2

@@ -1,7 +1,5 @@
 """The store's sections of a snapshot. Loading them rebuilds its indexes and timers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from gaia.command.v1 import snapshot_pb2

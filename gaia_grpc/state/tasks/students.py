@@ -1,7 +1,5 @@
 """Finds the tasks that name a student. It follows from the tasks, so it is in no snapshot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from heapq import merge
 from itertools import takewhile

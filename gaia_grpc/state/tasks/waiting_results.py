@@ -9,8 +9,6 @@ about 64 results. Beyond that, and without `wait_for_room`, the attempt fails wi
 `QueueFull`, and the task is retried.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from gaia.task.v1 import task_pb2

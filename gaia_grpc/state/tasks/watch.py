@@ -1,7 +1,5 @@
 """The messages of a watch over tasks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from operator import attrgetter
 

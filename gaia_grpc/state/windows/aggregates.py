@@ -1,7 +1,5 @@
 """The figures of a rolling window as the API returns them."""
 
-from __future__ import annotations
-
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.windows.student_window import Summary

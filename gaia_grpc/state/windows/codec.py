@@ -1,7 +1,5 @@
 """Windows in a snapshot: exact, in columns, in pieces that take less than 0.1 ms each."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

@@ -6,8 +6,6 @@ byte flags the others. Only slices of bytes are copied, with no step for each nu
 7 bytes and 10 ns. Plain columns take 16 bytes; differences in variable length 5 bytes and 200 ns.
 """
 
-from __future__ import annotations
-
 from array import array
 from typing import Final
 

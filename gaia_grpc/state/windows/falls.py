@@ -6,8 +6,6 @@ times, however many the window holds. The answer depends on the series alone, so
 this.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import deque
 from collections.abc import Iterable, Sequence

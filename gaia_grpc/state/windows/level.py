@@ -8,8 +8,6 @@ The model for all apps needs only the first feature, the error rate. It also kee
 until their outcomes are known (detector/app_rate.py).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final

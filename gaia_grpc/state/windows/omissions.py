@@ -8,12 +8,10 @@ One window keeps at most `MAX_WINDOW_MARKS`, ten times what one of our apps make
 further mark is added to a near one of its type: the counts stay exact, only the time gets coarser.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1 import command_pb2, metrics_record_pb2
 
@@ -31,7 +29,7 @@ MAX_REASON: Final = 127
 CUT_AT_LEAST: Final = 64
 AT_ALL_TIMES: Final = 1 << 62
 
-Mark: TypeAlias = tuple[str, int, int, int]
+type Mark = tuple[str, int, int, int]
 """(type, offset in milliseconds, count, reason)."""
 
 

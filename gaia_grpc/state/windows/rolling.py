@@ -6,15 +6,12 @@ added if the window holds it. The sum is computed anew if time went back, or if 
 longer ago than the window is long.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Callable, Sequence
-from typing import TypeAlias
 
 from gaia_grpc.state.windows.series import Series
 
-Weights: TypeAlias = Callable[["array[int]"], Sequence[int]]
+type Weights = Callable[[array[int]], Sequence[int]]
 """Maps values to the whole numbers that are added up."""
 
 

@@ -5,8 +5,6 @@ type may grow only while it has fewer metrics than the window has room left. So 
 moves takes half of the window at most, and an error or a request for help always finds room.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_right
 from dataclasses import dataclass

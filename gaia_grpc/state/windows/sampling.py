@@ -9,18 +9,16 @@ ones out. A retry without load keeps all. The attempt that is stored first count
 says what is in it.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Mapping
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 SAMPLED_TYPES: Final = ("keypress", "keystroke", "mouse_move", "pointer_move", "scroll")
 
-Column: TypeAlias = tuple[list[int], list[int]]
+type Column = tuple[list[int], list[int]]
 """Time offsets in ms and values in millionths of the metrics of one type."""
 
 

@@ -1,15 +1,11 @@
 """The metrics of one type in the order of time."""
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_right
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from gaia_grpc.state.windows.packing import MICRO, ONES
-
-if TYPE_CHECKING:
-    from gaia_grpc.state.windows.rolling import RollingSum, Weights
+lazy from gaia_grpc.state.windows.rolling import RollingSum, Weights
 
 CUT_AT_LEAST: Final = 64
 MERGE_FACTOR: Final = 8

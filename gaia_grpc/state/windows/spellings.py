@@ -5,8 +5,6 @@ Each type is stored and shown as its app sent it. The detector has one name for 
 `incorrect` are `error`. Capital letters, `_` and `-` make no difference.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import lru_cache
 from types import MappingProxyType

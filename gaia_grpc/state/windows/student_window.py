@@ -13,15 +13,13 @@ Times come as arguments. `RETAINED_WINDOWS` windows are kept, because `at_ms` ma
 that ended one window length ago.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from math import isqrt
 from operator import mul
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia_grpc.state.base.work import Work
 from gaia_grpc.state.windows.falls import FallSearch
@@ -50,7 +48,7 @@ SUMMED: Final = 2_000
 READ_SPELLINGS: Final = 8
 """Types of one kind that the detector reads."""
 
-Range: TypeAlias = tuple[Series, int, int]
+type Range = tuple[Series, int, int]
 """A series with positions in it: the first, and past the last."""
 
 
@@ -104,7 +102,7 @@ def summarize(metric_type: str, series: Series, start_ms: int, end_ms: int) -> S
         mean=total / (count * MICRO),
         min=ascending[0] / MICRO,
         max=ascending[-1] / MICRO,
-        stddev=standard_deviation(count, total, sum(map(mul, ascending, ascending))),
+        stddev=standard_deviation(count, total, sum(map(mul, ascending, ascending, strict=False))),
         p50=nearest_rank(ascending, 50) / MICRO,
         p95=nearest_rank(ascending, 95) / MICRO,
         p99=nearest_rank(ascending, 99) / MICRO,

@@ -9,13 +9,11 @@ timelines holds lower bounds of their due times. One that is too low is put back
 the top. So the records alone decide what is dropped.
 """
 
-from __future__ import annotations
-
 import heapq
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Collection, Iterator
 from itertools import chain, islice, takewhile
-from typing import Final, TypeAlias
+from typing import Final
 
 from gaia.command.v1 import metrics_record_pb2
 
@@ -43,9 +41,9 @@ TIMELINES_EVICTED_AT_ONCE: Final = 4
 METRICS_EVICTED_AT_ONCE: Final = 8_192
 """Metrics packed in one round of evictions; the window that reaches the limit is its last one."""
 
-Key: TypeAlias = tuple[str, str]
+type Key = tuple[str, str]
 """(student_id, app_name)."""
-Evicting: TypeAlias = Callable[[StudentWindow], int | None]
+type Evicting = Callable[[StudentWindow], int | None]
 """Called before a window is dropped; returns how many metrics were packed for it, or None if it
 must stay for a later entry."""
 

@@ -3,8 +3,6 @@
 It writes the frames itself (RFC 9113): grpcio can't send an HTTP error, and ngh2 is optional.
 """
 
-from __future__ import annotations
-
 import socketserver
 import struct
 import threading

@@ -1,7 +1,5 @@
 """The network between the programs and the peers. Each program has a line of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 

@@ -11,8 +11,6 @@ The optional faults add these rules:
 - `discovery`: in `single-address`, the program continues at another peer within 10 s.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

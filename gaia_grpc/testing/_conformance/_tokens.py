@@ -1,7 +1,5 @@
 """The programs' principals in a secure cluster, and their credentials files."""
 
-from __future__ import annotations
-
 import hashlib
 import uuid
 from collections.abc import Sequence

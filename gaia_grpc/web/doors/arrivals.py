@@ -1,7 +1,5 @@
 """Counts by app what arrived at the doors of this process since its start, and why not."""
 
-from __future__ import annotations
-
 import time
 from collections import OrderedDict
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ protobuf's JSON is written in Python and would be the largest part of a browser'
 request of PublishMetrics, whose fields are all simple, has a short way that gives the same.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import math
@@ -13,7 +11,7 @@ from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from gaia.metrics.v1.metrics_pb2 import PublishMetricsRequest
 from google.protobuf.descriptor import FieldDescriptor
@@ -33,7 +31,6 @@ _WITH_LENGTH: Final = 2
 _FIXED_BYTES: Final = {1: 8, 5: 4}
 """The wire types of protobuf."""
 
-Result = TypeVar("Result")
 
 _PARSER: Final = ThreadPoolExecutor(1, thread_name_prefix="large-bodies")
 """Parses one large body at a time, while the loop serves the small ones."""
@@ -56,7 +53,7 @@ class Unparsed:
         return self.read() if len(self.data) <= SMALL_BODY_BYTES else await off_loop(self.read)
 
 
-def off_loop(work: Callable[[], Result]) -> Awaitable[Result]:
+def off_loop[Result](work: Callable[[], Result]) -> Awaitable[Result]:
     """Does the work for a large body in the thread for these."""
     return asyncio.get_running_loop().run_in_executor(_PARSER, work)
 
@@ -79,7 +76,7 @@ class BinaryCodec:
             if len(data) > 2 * MAX_VALUES:
                 _count_values(memoryview(data), kind.DESCRIPTOR, 0)
             return kind.FromString(data)
-        except (DecodeError, IndexError, ValueError):
+        except DecodeError, IndexError, ValueError:
             text = f"the body is no {kind.DESCRIPTOR.full_name}"
             raise InvalidArgumentError(text, reason="BAD_MESSAGE") from None
 

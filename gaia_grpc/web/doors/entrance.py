@@ -5,8 +5,6 @@ remembered here about a token only keeps strangers from having their bodies read
 knows no callers, so there the tokens of the secret file decide.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import time

@@ -1,7 +1,5 @@
 """One request at a door and its answer: the limits of a body, and errors as JSON."""
 
-from __future__ import annotations
-
 import asyncio
 import zlib
 from collections.abc import Callable, Iterable, Sequence

@@ -7,8 +7,6 @@ Every error has the HTTP status 200 and a `grpc-status`. The package grpc-web ha
 RPC's error only in the details.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from typing import Final

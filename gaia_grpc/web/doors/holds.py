@@ -1,12 +1,10 @@
 """Whether the device of a pass from a code still has its name. The cluster knows, and is asked."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Hashable
-from typing import Final, Generic, TypeVar
+from typing import Final
 
 from gaia.join.v1.join_pb2 import GetHoldRequest, GetHoldResponse
 
@@ -21,10 +19,8 @@ ASK_TIMEOUT_S: Final = 4.0
 """With the 10 s of the call that follows, less than the JavaScript SDK waits."""
 NAME_FREED: Final = "NAME_FREED"
 
-Answer = TypeVar("Answer")
 
-
-class Recent(Generic[Answer]):
+class Recent[Answer]:
     """Lets all who ask the same within a moment share one call."""
 
     def __init__(self, kept_s: float, now_s: Callable[[], float] = time.monotonic) -> None:
@@ -85,7 +81,7 @@ class Holds:
         if error.instance_reason == NAME_FREED:
             self._waits.pop(found, None)
 
-    async def follow(self, found: Pass, work: Awaitable[Answer]) -> Answer:
+    async def follow[Answer](self, found: Pass, work: Awaitable[Answer]) -> Answer:
         """Returns the response of a GetWork that waits."""
         own = self._waits[found] = object()
 

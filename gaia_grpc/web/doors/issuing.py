@@ -1,7 +1,5 @@
 """/passes: the backend of an app asks for the pass of one student."""
 
-from __future__ import annotations
-
 import json
 import math
 import re
@@ -64,7 +62,7 @@ def _parse(body: bytes) -> tuple[list[str], int]:
     """Returns the three ids and the lifetime. Raises `InvalidArgumentError`."""
     try:
         given: Any = json.loads(body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         given = None
     if not isinstance(given, dict):
         raise InvalidArgumentError(_FORM)

@@ -1,7 +1,5 @@
 """The slow lane: holders who send much take turns, so that all others find the peers free."""
 
-from __future__ import annotations
-
 import asyncio
 import heapq
 import itertools

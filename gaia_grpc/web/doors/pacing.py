@@ -8,8 +8,6 @@ waits for up to 100 ms, unless it sets a timeout of 10 s or less. If delays are 
 responses have no `Gaia-Turn`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from binascii import crc32

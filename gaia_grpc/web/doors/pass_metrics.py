@@ -1,7 +1,5 @@
 """Batches that come with a pass: makes them the holder's own, and sends many in small parts."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Iterator, Sequence

@@ -7,8 +7,6 @@ A pass from a code also has the key of its hold. It is sealed under another key,
 that knows no holds refuses it.
 """
 
-from __future__ import annotations
-
 import base64
 import hmac
 import json

@@ -6,8 +6,6 @@ With a pass, the headers `Gaia-School` and `Gaia-Client` are ignored, and so are
 older than `MAX_AGE_MS`. `Connect-Timeout-Ms` can only shorten the default timeout.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum, auto
 from typing import Any, Final

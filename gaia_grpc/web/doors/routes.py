@@ -4,8 +4,6 @@ Any site may call the doors for apps with CORS: they take no cookie, so a page g
 credential that it sends itself allows. None of them redirects, since a preflight may not.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence

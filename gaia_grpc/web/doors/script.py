@@ -1,7 +1,5 @@
 """/sdk/v1/: the files of the JavaScript SDK, for script tags and modules of any site."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 from pathlib import Path

@@ -4,8 +4,6 @@ Only ids, numbers and times leave this file. A statement that can't be used is c
 outcome, and never fails the others: many senders give up a whole request after an error.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import uuid

@@ -5,8 +5,6 @@ A personal link is `/join#link=ID.TAG`. Browsers send no server what follows the
 cluster knows only the ID. So no log has a whole link.
 """
 
-from __future__ import annotations
-
 import base64
 import hmac
 import ipaddress

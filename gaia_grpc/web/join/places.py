@@ -4,8 +4,6 @@ A tab posts its place when that changes, and repeats it in a header of each GetW
 a process that has just started knows all places once the pages are back.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from typing import Final, NamedTuple
@@ -44,7 +42,7 @@ def read_place(text: str | bytes) -> Told:
     """Raises `InvalidArgumentError`, also for an id that would spoil a whole report."""
     try:
         given = {"questionId": "", "writing": [], "tab": "", "serial": 0} | json.loads(text)
-    except (ValueError, RecursionError, TypeError):
+    except ValueError, RecursionError, TypeError:
         raise InvalidArgumentError(FORM) from None
     match given:
         case {"questionId": str(at), "writing": list(ids), "tab": str(tab), "serial": int(serial)}:

@@ -5,8 +5,6 @@ opens a link, or the manager opens another course's board. Anyone without a role
 refused.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import json

@@ -1,7 +1,5 @@
 """The state of a sign-in, which the browser keeps. No process stores it, so any may go on."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import hmac
@@ -36,7 +34,7 @@ class States:
         padded = text + "=" * (-len(text) % 4)
         try:
             state: dict[str, str] = json.loads(self._fernet.decrypt(padded, self._lifetime_s))
-        except (InvalidToken, ValueError):
+        except InvalidToken, ValueError:
             return None
         return state
 

@@ -1,7 +1,5 @@
 """What an LMS says of a course: in a launch, and by Names and Role Provisioning 2.0."""
 
-from __future__ import annotations
-
 import hashlib
 import secrets
 import time

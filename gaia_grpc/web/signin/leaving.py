@@ -4,8 +4,6 @@ No LMS reports that, and her token opens all her classes. So before she gets a t
 each is read. A course whose list can't be read stays hers.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ none opens the table's only activity, or GAIA's own questions if the table has n
 those is `gaia`.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import time

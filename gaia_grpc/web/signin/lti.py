@@ -12,8 +12,6 @@ In a frame, some browsers keep only a partitioned cookie, and others only what l
 the secret is in both, and either is enough. There is no second try: an LMS takes each hint once.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 from functools import lru_cache, partial

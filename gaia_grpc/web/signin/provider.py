@@ -1,7 +1,5 @@
 """Requests to a provider or an LMS, and the check of its ID tokens. All raise `RefusalError`."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import json

@@ -6,8 +6,6 @@ The LMS's issuer must be on the server that serves its configuration. Any other 
 hand. A new address invalidates an unused one; the old registration stays valid until it is used.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Awaitable
 from typing import Final

@@ -1,7 +1,5 @@
 """Asks the cluster for a teacher's token, and ends it. The cluster sees only its hash."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Alerts of a teacher or a class: first all that are not resolved, then each event once."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any
@@ -71,7 +69,7 @@ class AlertSubscription:
                 if isinstance(error, FailedPreconditionError) and error.instance_reason != MISMATCH:
                     raise
                 self._after = None  # the events are no longer kept, or the cluster is another one
-            except (UnavailableError, OutcomeUnknownError, OverloadedError):
+            except UnavailableError, OutcomeUnknownError, OverloadedError:
                 await asyncio.sleep(RETRY_S)
 
     def _listen(self) -> AlertListener:

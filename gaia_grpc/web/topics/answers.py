@@ -1,7 +1,5 @@
 """The questions of a class, the written answers to one, and what a teacher does with them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from contextlib import aclosing

@@ -6,8 +6,6 @@ Fields on the socket:
   `is_open` for an open cluster.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from gaia.access.v1 import access_pb2

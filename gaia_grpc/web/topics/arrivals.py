@@ -8,8 +8,6 @@ Fields on the socket:
 At most 200 apps are counted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import asdict
 from typing import ClassVar

@@ -1,7 +1,5 @@
 """All classes, or those of one teacher, and whether they have a lesson now."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

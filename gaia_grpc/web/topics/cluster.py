@@ -5,8 +5,6 @@ Fields on the socket:
 - `cluster`: has, for operators, `peers`, `queue`, `hour`, `events`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Mapping

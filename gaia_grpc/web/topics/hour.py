@@ -3,8 +3,6 @@
 A web process keeps it in memory. After its start the hour begins anew.
 """
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Mapping, Sequence

@@ -13,8 +13,6 @@ Fields on the socket:
   `columns`, each `given`, `family` or empty.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 from collections import Counter
@@ -22,7 +20,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 from weakref import WeakValueDictionary
 
 from gaia_grpc.client import Client
@@ -35,7 +33,6 @@ from gaia_grpc.files.unknown_headings import Answer
 from gaia_grpc.web.messages import MAX_JOINED, MAX_TEXT, Request, plain_all
 from gaia_grpc.web.signin.names import Names, short_names, typed_name
 
-Result = TypeVar("Result")
 MAX_READINGS = 8
 """At once, each in a process. A teacher has one of them."""
 MAX_PREVIEWED = 100
@@ -81,7 +78,7 @@ def _has_header(request: Request) -> bool | None:
     return False if request.flag("no_header") else request.flag("header") or None
 
 
-async def _read(request: Request, reader: Callable[[str, bytes], Result]) -> Result:
+async def _read[Result](request: Request, reader: Callable[[str, bytes], Result]) -> Result:
     name = request.text("name", longest=MAX_TEXT)
     try:
         data = base64.b64decode(request.text("data", longest=MAX_JOINED), validate=True)

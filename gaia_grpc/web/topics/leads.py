@@ -4,8 +4,6 @@ Both stay in the set's record for a while after they have ended for the students
 of state/joining/work.py, which the pages may not import. A test keeps the two equal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

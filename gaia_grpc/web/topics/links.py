@@ -9,8 +9,6 @@ Fields on the socket:
   key. If `join` has another `linksAddress`, the printed cards are outdated.
 """
 
-from __future__ import annotations
-
 import asyncio
 from hashlib import sha256
 from ipaddress import ip_address

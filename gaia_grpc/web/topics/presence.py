@@ -6,8 +6,6 @@ and `since_ms`. The state is `online` or `offline` if the student's page has rep
 Otherwise it is `in` if a device has joined under the student's name, and `out` if none has.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable
 from typing import Any, Literal, NamedTuple

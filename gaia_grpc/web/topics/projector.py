@@ -17,8 +17,6 @@ Fields on the socket:
   `wrong_numbers` with their counts, and `texts`.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from ipaddress import ip_address

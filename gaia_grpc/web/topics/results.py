@@ -10,8 +10,6 @@ Fields on the socket:
   `words`. The response has `csv`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

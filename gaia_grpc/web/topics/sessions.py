@@ -1,7 +1,5 @@
 """All AI sessions that the cluster knows."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

@@ -8,8 +8,6 @@ Fields on the socket:
 - `write_set`: `title`, `questions`, `decimal_comma`. The response has `csv`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Iterable, Sequence
 from functools import partial

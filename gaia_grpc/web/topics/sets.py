@@ -6,8 +6,6 @@ Fields on the socket:
   their sets with the same title and another right answer.
 """
 
-from __future__ import annotations
-
 import asyncio
 from abc import abstractmethod
 from collections.abc import Collection, Mapping

@@ -1,7 +1,5 @@
 """The interventions for one student, in any class that the visitor may see."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import ClassVar
 

@@ -4,8 +4,6 @@ The checkpoint has the order in which the task saw their outcomes, but no times.
 that it does not name have ended after the last step, or have not ended yet.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterable, Iterable
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ Fields on the socket:
   `no_worker`, `paused_limit`, or empty.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from typing import ClassVar

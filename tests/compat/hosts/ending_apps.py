@@ -1,7 +1,5 @@
 """Apps that fork, or that end without closing their client: `ending_apps.py NAME ADDRESS ...`."""
 
-from __future__ import annotations
-
 import asyncio
 import multiprocessing
 import os

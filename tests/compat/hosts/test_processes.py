@@ -1,7 +1,5 @@
 """The SDK in ordinary processes: they fork, run several event loops, and end without `close`."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Collects the tests with pytest, judges the mutants in place of pytest's run, and prints them."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import signal

@@ -1,7 +1,5 @@
 """Runs tests in a fork of the collected session, so that no mutant leaves anything to the next."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

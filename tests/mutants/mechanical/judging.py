@@ -1,7 +1,5 @@
 """Finds the tests in which each mutant makes a difference, and runs them with it."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 from collections import Counter, defaultdict

@@ -1,7 +1,5 @@
 """Finds the lines to break. Paths are relative to the working directory."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Sequence

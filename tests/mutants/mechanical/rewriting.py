@@ -9,8 +9,6 @@ A mutant does one of these:
 - It reads a sibling in place of a name (`siblings.py`).
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Callable, Mapping, Sequence

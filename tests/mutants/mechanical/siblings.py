@@ -1,7 +1,5 @@
 """The names that are easily mistaken for each other, because their values often agree."""
 
-from __future__ import annotations
-
 import ast
 
 SIBLINGS = (

@@ -4,14 +4,9 @@ While its mutant is off, a switch leaves the code's behavior as it is, and only 
 mutant would have made a difference at that place. While it is on, it notes that it was reached.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable
 from contextvars import ContextVar
-from typing import TypeVar
-
-T = TypeVar("T")
 
 active: int | None = None
 """The one mutant that is on."""
@@ -33,21 +28,21 @@ def keeps(number: int) -> bool:
     return number != active
 
 
-def condition(number: int, value: T, forced: bool) -> T:
+def condition[T](number: int, value: T, forced: bool) -> T:
     """Passes on a value of which only the truth matters."""
     if bool(value) is forced:
         _note(number, -1)
     return value
 
 
-def result(number: int, value: T, forced: bool) -> T:
+def result[T](number: int, value: T, forced: bool) -> T:
     """Passes on the last operand of `and` or `or`, which may be any value: `name or "n1"`."""
     if value is forced:
         _note(number, -1)
     return value
 
 
-def sibling(number: int, value: T, read: Callable[[], T]) -> T:
+def sibling[T](number: int, value: T, read: Callable[[], T]) -> T:
     """Passes on the value of a name; if on, that of its sibling, where there is one."""
     is_open = active is None and number not in _effective
     if not (is_open or number == active) or _is_probing.get():

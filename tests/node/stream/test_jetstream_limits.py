@@ -1,7 +1,5 @@
 """`JetStreamLog` on real NATS servers that have limits, or are old."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """`JetStreamLog` on a real NATS server: what it refuses, and what it notices."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Deleted students leave the servers. `tests/e2e/test_jetstream.py` searches real files."""
 
-from __future__ import annotations
-
 import asyncio
 from itertools import pairwise
 from unittest.mock import AsyncMock, patch

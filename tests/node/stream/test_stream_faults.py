@@ -3,8 +3,6 @@
 Time is simulated. The clocks of the replicas run at different speeds.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from random import Random

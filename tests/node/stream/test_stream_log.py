@@ -1,7 +1,5 @@
 """The log of a replica over an external stream: writes, reads, and servers that don't answer."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

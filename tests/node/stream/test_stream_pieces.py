@@ -1,7 +1,5 @@
 """Large commands on a stream: they go in pieces, and a slow line carries each byte once."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from random import Random

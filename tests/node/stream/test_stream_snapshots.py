@@ -1,7 +1,5 @@
 """Snapshots beside the stream: replicas without a disk begin with the newest one."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 

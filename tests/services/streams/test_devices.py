@@ -1,7 +1,5 @@
 """Batches that only the timer has sealed share rounds of the log; nothing else waits for them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator

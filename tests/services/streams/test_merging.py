@@ -1,7 +1,5 @@
 """The SDK's calls of one moment are one command, and each keeps the promises of a single call."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 

@@ -1,7 +1,5 @@
 """A secure state machine for tests: every command and query has the credential of its caller."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from contextlib import contextmanager

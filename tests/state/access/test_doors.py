@@ -1,7 +1,5 @@
 """Apps for all classrooms, and the role of doors."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.access.v1 import access_pb2
 from gaia.metrics.v1 import metrics_pb2

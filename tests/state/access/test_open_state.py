@@ -1,7 +1,5 @@
 """An open cluster computes what it did before there were principals, at and below each level."""
 
-from __future__ import annotations
-
 import hashlib
 import random
 

@@ -1,7 +1,5 @@
 """Principals, credentials and invitations in the state."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The four rules of a secure state: alive, own things, own students, own class."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """SignIn and SignOut: tokens for teachers whom a door has checked."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.access.v1 import access_pb2
 

@@ -1,7 +1,5 @@
 """Alerts of patterns through the state machine: one for each episode, one sequence of events."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Base rates: learnt from outcomes for each app, equal on every peer, bounded, and shown."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.state.alerts import app_rates

@@ -1,7 +1,5 @@
 """A student who asks for help gets an alert at once, and one that ends with a visit."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.alert.v1 import alert_pb2
 from gaia.lesson.v1 import lesson_pb2

@@ -1,7 +1,5 @@
 """At a released feature level alerts never change, to the byte: results are in the chain hash."""
 
-from __future__ import annotations
-
 import random
 from hashlib import sha256
 

@@ -1,7 +1,5 @@
 """The assignment of alerts to teachers, pushes, commands of teachers, and interventions."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

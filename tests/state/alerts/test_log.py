@@ -1,7 +1,5 @@
 """The log of alert events, compared with a simple reference: a list of all of them."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

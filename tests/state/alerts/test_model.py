@@ -1,7 +1,5 @@
 """Alerts of the model: they follow its severity up and down."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.alert.v1 import alert_pb2
 

@@ -1,7 +1,5 @@
 """An open alert follows its student to another classroom."""
 
-from __future__ import annotations
-
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.state.base.commands import MOVES_LEVEL

@@ -1,7 +1,5 @@
 """Alerts for operators: session failed, task dead-lettered, peer lost, certificate expires."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.alert.v1 import alert_pb2
 from gaia.command.v1 import command_pb2

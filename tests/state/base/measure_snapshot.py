@@ -1,7 +1,5 @@
 """Measures snapshots of the queue: `python -m tests.state.base.measure_snapshot`. No test."""
 
-from __future__ import annotations
-
 import gc
 import sys
 import time

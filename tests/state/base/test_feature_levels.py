@@ -1,7 +1,5 @@
 """The cluster's feature level, and clusters created from a backup."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

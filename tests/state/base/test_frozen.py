@@ -1,7 +1,5 @@
 """Copy on write of single records, and a check that no change bypasses it."""
 
-from __future__ import annotations
-
 import ast
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Page tokens belong to one list and work on every peer."""
 
-from __future__ import annotations
-
 import base64
 
 import pytest

@@ -1,7 +1,5 @@
 """Settings: how values are written, their bounds, and changes of several at once."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.cluster.v1 import cluster_pb2
 

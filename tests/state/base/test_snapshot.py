@@ -1,7 +1,5 @@
 """Snapshots that are taken while commands are applied, and machines restored from them."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import random

@@ -1,7 +1,5 @@
 """Damaged snapshots are rejected, whatever is wrong with them."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The queue against its plain model, with snapshots being taken and restarts from them."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

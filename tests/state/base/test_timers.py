@@ -1,7 +1,5 @@
 """Timers fire in the order of their due times, once, unless they were cancelled."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

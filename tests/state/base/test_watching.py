@@ -1,7 +1,5 @@
 """Watches: their messages add up to the list, whatever changes meanwhile."""
 
-from __future__ import annotations
-
 import os
 import random
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The model for all apps: monotone evidence, exact counts, fixed figures, and silent channels."""
 
-from __future__ import annotations
-
 import random
 from array import array
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ test_struggle_model.py checks the property behind the first defect with random e
 scenarios on real peers are in tests/e2e/test_detection.py.
 """
 
-from __future__ import annotations
-
 import random
 from itertools import permutations
 

@@ -1,7 +1,5 @@
 """Alerts of the patterns on normal and on injected traces, through the state machine."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

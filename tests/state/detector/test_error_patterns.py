@@ -1,7 +1,5 @@
 """Error patterns, compared with their definition, and common defects of their detection."""
 
-from __future__ import annotations
-
 import random
 from array import array
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The text of an alert: counts and usual values, and never a feeling."""
 
-from __future__ import annotations
-
 from array import array
 
 from gaia.alert.v1 import alert_pb2

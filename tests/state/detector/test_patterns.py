@@ -1,7 +1,5 @@
 """All patterns, compared with their definitions, in any order of arrival."""
 
-from __future__ import annotations
-
 import random
 from array import array
 from collections.abc import Iterable

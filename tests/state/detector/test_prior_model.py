@@ -1,7 +1,5 @@
 """The first version's model: monotone, drawn to the base rate, the same on every machine."""
 
-from __future__ import annotations
-
 import math
 from array import array
 

@@ -1,7 +1,5 @@
 """The severity by the model: thresholds, dwell times, conditions, and no flicker."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 import pytest

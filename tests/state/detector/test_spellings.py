@@ -1,7 +1,5 @@
 """The detector knows metric types in other spellings; windows show them as they were sent."""
 
-from __future__ import annotations
-
 import pytest
 
 from gaia_grpc.state.base.commands import SPELLINGS_LEVEL

@@ -1,7 +1,5 @@
 """The model: exact features at any rate of evaluations, monotone evidence, fixed figures."""
 
-from __future__ import annotations
-
 import math
 import os
 import random

@@ -9,8 +9,6 @@
 The garbage collector is off while commands are applied, as in a peer.
 """
 
-from __future__ import annotations
-
 import gc
 import random
 import sys

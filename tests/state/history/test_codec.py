@@ -1,7 +1,5 @@
 """A packed past window unpacks to the same window, to the last bit; damage is detected."""
 
-from __future__ import annotations
-
 from array import array
 from math import log2
 

@@ -1,8 +1,6 @@
 """Windows, history and detector inputs, compared with a reference that keeps everything: any order
 of arrival, clocks, shifts, duplicates, timelines, late data, and restores in the middle."""
 
-from __future__ import annotations
-
 import math
 import os
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Logs of lock commands, with shorthand for tests."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

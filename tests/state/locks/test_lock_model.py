@@ -1,7 +1,5 @@
 """Locks against a plain model, over random histories, with snapshots and restarts in between."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from dataclasses import dataclass, field

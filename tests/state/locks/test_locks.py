@@ -1,7 +1,5 @@
 """Locks: one holder at a time, tokens that only grow, fair waits, leases in log time."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

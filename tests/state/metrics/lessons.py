@@ -1,7 +1,5 @@
 """A state machine for tests of metrics and alerts; batches are packed as ingress does it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

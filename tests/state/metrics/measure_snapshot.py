@@ -5,8 +5,6 @@ alert events. Times are CPU. `--hot-path` measures only how batches are applied 
 to compare two versions side by side.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import random

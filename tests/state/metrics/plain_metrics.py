@@ -2,8 +2,6 @@
 
 It shares no code with the state machine that it checks."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 Processes with different hash seeds must print the same.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """The same log gives the same state, in any process."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Batches that are named by an event: counted once, bounded, in snapshots, and erased."""
 
-from __future__ import annotations
-
 import random
 from hashlib import sha256
 

@@ -1,7 +1,5 @@
 """Metrics through the machine: counted once, placed by their age, in the right window."""
 
-from __future__ import annotations
-
 import os
 import random
 from array import array

@@ -1,8 +1,6 @@
 """A hostile or unlucky sender may change windows and their past, but it delays no peer's heartbeat,
 stops no peer, and loses no count."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2

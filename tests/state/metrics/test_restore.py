@@ -1,7 +1,5 @@
 """A restored machine behaves like the original one; damaged snapshots are refused."""
 
-from __future__ import annotations
-
 import random
 from array import array
 from collections.abc import Callable

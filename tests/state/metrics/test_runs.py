@@ -1,7 +1,5 @@
 """Consecutive batches of one device are stored together, with the results that each has alone."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,8 +1,6 @@
 """Snapshots of metrics and alerts are exact while commands are applied, and a restored machine
 behaves like one that was never restored."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

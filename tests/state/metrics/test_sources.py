@@ -1,7 +1,5 @@
 """Deduplication of batches, compared with a simple reference that remembers everything."""
 
-from __future__ import annotations
-
 import sys
 from hashlib import sha256
 

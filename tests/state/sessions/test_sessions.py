@@ -1,7 +1,5 @@
 """Sessions: names, incarnations, heartbeats and health in log time."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.command.v1 import command_pb2
 from gaia.session.v1 import session_pb2

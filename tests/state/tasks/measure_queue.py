@@ -1,7 +1,5 @@
 """Measures the queue's apply by hand: `python -m tests.state.tasks.measure_queue`. No test."""
 
-from __future__ import annotations
-
 import gc
 import sys
 import time

@@ -1,7 +1,5 @@
 """A plain model of sessions and tasks, with lists and scans instead of indexes."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Ageing: tasks of low priority do not wait for ever, and a claim costs no more."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

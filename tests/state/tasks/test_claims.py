@@ -1,7 +1,5 @@
 """Claims: order, capacity, health, tokens, and what ends a claim."""
 
-from __future__ import annotations
-
 from itertools import product
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Deadlines: strict, in every open state."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

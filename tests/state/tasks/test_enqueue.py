@@ -1,7 +1,5 @@
 """Enqueue: all tasks of a batch or none, idempotency keys, limits, lists and counts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

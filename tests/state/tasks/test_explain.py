@@ -1,7 +1,5 @@
 """ExplainAssignment: each possible reason, in words that a person can act on."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -4,8 +4,6 @@ An upgraded peer replays a log that older versions applied. The digests are thos
 version before level 3, for the same histories.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator
 from hashlib import sha256

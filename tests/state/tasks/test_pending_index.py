@@ -1,7 +1,5 @@
 """The cost of a claim or a move does not grow with the queue (counted, not timed)."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.state.harness import Log

@@ -1,7 +1,5 @@
 """Policies of task types, jitter, retry delays that workers ask for, and error types."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Failed attempts: by report, by expiry and with their session."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

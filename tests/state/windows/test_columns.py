@@ -1,7 +1,5 @@
 """Columns are equal after packing and unpacking; damaged bytes are refused."""
 
-from __future__ import annotations
-
 from array import array
 
 import pytest

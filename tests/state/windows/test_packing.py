@@ -1,7 +1,5 @@
 """Ingress packs a batch: columns, rejected metrics, and the content digest."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

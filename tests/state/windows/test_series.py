@@ -1,7 +1,5 @@
 """The metrics of one type in the order of time."""
 
-from __future__ import annotations
-
 import random
 from array import array
 

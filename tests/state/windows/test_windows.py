@@ -1,7 +1,5 @@
 """Windows, compared with a simple reference: a list of everything, scanned for each query."""
 
-from __future__ import annotations
-
 import os
 import random
 from array import array

@@ -1,7 +1,5 @@
 """A class of 24 in the middle of a set, in which 14 of 21 got question 2 wrong."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import AsyncIterator, Sequence

@@ -1,7 +1,5 @@
 """Sets and typed names on the socket of a secure cluster."""
 
-from __future__ import annotations
-
 import pytest
 from gaia.access.v1 import access_pb2
 

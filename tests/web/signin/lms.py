@@ -6,8 +6,6 @@ Canvas it takes nothing that was signed 5 minutes ago, makes a new client of eac
 explains its refusals in JSON.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import threading

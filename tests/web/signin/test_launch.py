@@ -1,7 +1,5 @@
 """Registrations and launches of strict stand-ins for Moodle and Canvas, on a secure cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import html
 import json

@@ -1,7 +1,5 @@
 """The file of --doors, names, and the keys of an issuer, without a cluster."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

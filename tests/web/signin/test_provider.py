@@ -1,7 +1,5 @@
 """Whom a provider's claims let in, and what a failed request says."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from datetime import UTC, datetime

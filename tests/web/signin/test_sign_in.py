@@ -1,7 +1,5 @@
 """Sign-in at a real provider, on a secure cluster, in Chromium."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from pathlib import Path

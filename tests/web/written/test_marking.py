@@ -1,7 +1,5 @@
 """Written answers in Chromium after `gaia up`, with the grader that it starts."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from types import SimpleNamespace

@@ -1,12 +1,10 @@
 """One client for all threads and event loops of a program. It connects at its first call."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
-from typing import ClassVar, Protocol, TypeVar
+from typing import ClassVar, Protocol
 from weakref import WeakKeyDictionary
 
 from gaia_grpc.client._typed.stand_ins._local import LocalClaim
@@ -16,8 +14,6 @@ from gaia_grpc.client.process._gevent import running_loop
 from gaia_grpc.client.process._loop_thread import LoopCalls, LoopThread, close_and_stop
 from gaia_grpc.client.process.home import is_forked, require_process
 from gaia_grpc.errors import FailedPreconditionError
-
-T = TypeVar("T")
 
 NO_CLUSTER = "`local` calls no cluster: use map, or a mock"
 
@@ -94,11 +90,11 @@ class Caller:
             thread.stop()
         return own
 
-    async def call(self, call: Callable[[Client], Awaitable[T]]) -> T:
+    async def call[T](self, call: Callable[[Client], Awaitable[T]]) -> T:
         client, calls = self._home()
         return await calls.run_async(_run(call, client))
 
-    def call_blocking(self, call: Callable[[Client], Awaitable[T]]) -> T:
+    def call_blocking[T](self, call: Callable[[Client], Awaitable[T]]) -> T:
         client, calls = self._home()
         if running_loop() is calls.loop:
             raise FailedPreconditionError("a blocking call would stop the worker: use await")
@@ -115,5 +111,5 @@ class Caller:
             close_and_stop(thread, client.close)
 
 
-async def _run(call: Callable[[Client], Awaitable[T]], client: Client) -> T:
+async def _run[T](call: Callable[[Client], Awaitable[T]], client: Client) -> T:
     return await call(client)

@@ -1,9 +1,7 @@
 """`Dialog` and `Turn`: messages to which a flow replies with a child task."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import Any, Generic, Protocol, TypeVar, Unpack, overload
+from typing import Any, Protocol, Unpack, overload
 
 from gaia_grpc.client._typed.api._options import ChildOptions
 from gaia_grpc.client._typed.api._signals import Channel, next_message
@@ -12,21 +10,16 @@ from gaia_grpc.client._typed.replay._waits import WAIT_IS_MISPLACED
 from gaia_grpc.client.calls._arguments import Seconds
 from gaia_grpc.errors import TaskOutcomeError, UndecodableError
 
-T = TypeVar("T")
-R = TypeVar("R")
-A = TypeVar("A")
-A_contra = TypeVar("A_contra", contravariant=True)
 
-
-class _Task(Protocol[A_contra, R]):
+class _Task[A, R](Protocol):
     """The part of `Task` that a reply needs."""
 
     async def map(
-        self, name: str, arguments: Iterable[A_contra], **options: Unpack[ChildOptions]
+        self, name: str, arguments: Iterable[A], **options: Unpack[ChildOptions]
     ) -> list[R | TaskOutcomeError]: ...
 
 
-class Turn(Generic[T, R]):
+class Turn[T, R]:
     """A message of a `Dialog`, whose sender waits for the reply."""
 
     def __init__(self, message: T, name: str, message_task_id: str) -> None:
@@ -39,7 +32,7 @@ class Turn(Generic[T, R]):
     def __repr__(self) -> str:
         return f"<Turn {self._name}>"
 
-    async def reply(
+    async def reply[A](
         self, task: _Task[A, R], argument: A, **options: Unpack[ChildOptions]
     ) -> R | TaskOutcomeError:
         """Runs one child, whose handle the sender gets. Returns its result or error, like `map`.
@@ -58,7 +51,7 @@ class Turn(Generic[T, R]):
         return outcome
 
 
-class Dialog(Channel[T], Generic[T, R]):
+class Dialog[T, R](Channel[T]):
     """A mailbox whose senders get a reply, by `TaskHandle.ask`."""
 
     _noun = "dialog"

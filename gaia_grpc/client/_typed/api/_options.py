@@ -1,7 +1,5 @@
 """The options of a new typed task. `TasksApi.enqueue` describes them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TypedDict
 

@@ -1,12 +1,10 @@
 """`step`, `retrying` and `patched`, as programs call them."""
 
-from __future__ import annotations
-
 import inspect
 import sys
 from collections.abc import Awaitable, Callable, Coroutine
 from functools import partial
-from typing import Any, ParamSpec, TypeVar, overload
+from typing import Any, overload
 
 from gaia_grpc.client._handlers._threads import in_thread
 from gaia_grpc.client._typed.replay._retrying import ErrorClasses, Retrying
@@ -16,18 +14,15 @@ from gaia_grpc.client._typed.stand_ins._clock import with_skipped_time
 from gaia_grpc.client.jobs import Fail, current
 from gaia_grpc.common.ids import PLAIN_RULE, is_plain_id
 
-T = TypeVar("T")
-P = ParamSpec("P")
-
 ONE_CHILD = "to run a task, write [result] = await task.map(name, [argument])"
 
 
 @overload
-def step(
+def step[**P, T](
     name: str, function: Callable[P, Awaitable[T]], /, *args: P.args, **kwargs: P.kwargs
 ) -> Coroutine[Any, Any, T]: ...
 @overload
-def step(
+def step[**P, T](
     name: str, function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs
 ) -> Coroutine[Any, Any, T]: ...
 def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Any:
@@ -64,11 +59,11 @@ def step(name: str, function: Callable[..., Any], /, *args: Any, **kwargs: Any) 
 
 
 @overload
-def retrying(
+def retrying[**P, T](
     function: Callable[P, Awaitable[T]], /, *, attempts: int = 3, on: ErrorClasses = Exception
 ) -> Callable[P, Awaitable[T]]: ...
 @overload
-def retrying(
+def retrying[**P, T](
     function: Callable[P, T], /, *, attempts: int = 3, on: ErrorClasses = Exception
 ) -> Callable[P, Awaitable[T]]: ...
 def retrying(

@@ -1,7 +1,5 @@
 """The life of a call of a step, map or wait: its start, its turn, and its end."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Container
 from contextlib import asynccontextmanager

@@ -4,8 +4,6 @@ A check replays a real flow with new code, and code outside steps really runs. S
 an outcome that no worker has seen, and at the last stored one if the flow may have failed there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from gaia.task.v1 import task_pb2

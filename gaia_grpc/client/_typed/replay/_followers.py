@@ -4,16 +4,12 @@ A call follows a failure if it begins after its branch has seen that failure. A 
 seen what its creator had, so this is kept in the context.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Generator, Iterable, Iterator
 from contextvars import ContextVar
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from gaia_grpc.client._typed.replay._journal import Entry
-
-T = TypeVar("T")
 
 _raised_here: ContextVar[tuple[Entry, ...]] = ContextVar("gaia_raised_here", default=())
 _raised_in_branches: ContextVar[tuple[tuple[Entry, asyncio.Task[Any]], ...]] = ContextVar(
@@ -67,7 +63,7 @@ def _was_asked(task: asyncio.Task[Any]) -> bool:
     return task.done() and not getattr(task, "_log_traceback", False)
 
 
-class Watched(Generic[T]):
+class Watched[T]:
     """Awaits the task's function, and tells it of the failures of its branches when it resumes."""
 
     def __init__(self, function: Awaitable[T], followers: Followers) -> None:

@@ -4,8 +4,6 @@ Code that does not ask for a stored patch is either older, or has dropped the pa
 Only the latter makes these calls. `Path` holds the former, and gives up a patch that has none.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextvars import ContextVar
 

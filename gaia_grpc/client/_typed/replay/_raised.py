@@ -1,7 +1,5 @@
 """The errors that steps have raised in a run, and their part in the error that ends it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Container, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Decides what the next attempt repeats, once the function has raised an error."""
 
-from __future__ import annotations
-
 from gaia_grpc.client._typed.replay._followers import Followers
 from gaia_grpc.client._typed.replay._journal import Journal
 from gaia_grpc.client._typed.replay._raised import RaisedErrors

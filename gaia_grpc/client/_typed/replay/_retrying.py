@@ -4,8 +4,6 @@ A crash or a stop of the worker may begin the count of tries anew. If a failed t
 output, the task is replayed without that, and readers get `restarted`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import random

@@ -1,7 +1,5 @@
 """Ends a flow's round with `continue_as_new`, and finds the usual mistakes with that call."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from gaia_grpc.client._typed.replay._order import Call

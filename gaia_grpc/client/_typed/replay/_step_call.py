@@ -1,7 +1,5 @@
 """The call of a step as a run gets it, and its output and cost in the journal."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import Any, NamedTuple
 

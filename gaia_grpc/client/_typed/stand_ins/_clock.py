@@ -1,7 +1,5 @@
 """Lets the step `time.time` follow the waits that a unit test skips."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from time import time
 from typing import Any

@@ -1,7 +1,5 @@
 """Stands in for the cluster while a check replays a real flow. It has no way to write."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Restores the objects in a stored error: an HTTP response, enums and validation problems."""
 
-from __future__ import annotations
-
 import inspect
 import json
 from contextlib import suppress
@@ -81,7 +79,7 @@ def _is_standard(problem: Problem, input_type: Literal["python", "json"]) -> boo
     line = _line(problem, is_standard=True)
     try:
         [restored] = ValidationError.from_exception_data("", [line], input_type).errors()
-    except (KeyError, TypeError, ValueError):
+    except KeyError, TypeError, ValueError:
         return False
     return restored["msg"] == problem.message
 

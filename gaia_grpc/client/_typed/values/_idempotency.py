@@ -1,9 +1,6 @@
 """Makes keys ignore the order of dicts and which fields are unset, although peers compare bytes."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 from gaia.task.v1.task_pb2 import NewTask, Task
 
@@ -11,8 +8,6 @@ from gaia_grpc.client.client import Client
 from gaia_grpc.client.codecs import JSON
 from gaia_grpc.common.task_parts import has_marks, without_marks
 from gaia_grpc.errors import AlreadyExistsError
-
-T = TypeVar("T")
 
 
 def ignore_dict_order(spec: NewTask) -> NewTask:
@@ -24,7 +19,7 @@ def ignore_dict_order(spec: NewTask) -> NewTask:
     return spec
 
 
-async def send_value(send: Callable[[bytes], Awaitable[T]], data: bytes) -> T:
+async def send_value[T](send: Callable[[bytes], Awaitable[T]], data: bytes) -> T:
     """Sends a signal or message. It repeats one that is stored with the same fields, all set."""
     try:
         return await send(data)

@@ -1,7 +1,5 @@
 """The keys that the classes of an annotation read, and the refusal of a key that they ignore."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Set
 from contextlib import suppress

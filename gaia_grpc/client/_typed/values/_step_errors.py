@@ -10,8 +10,6 @@ The `input` of a problem is None if it is too long, suggests a credential, or ha
 Beyond `MAX_GROUP_MEMBERS`, a group keeps one member of each further class.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import math

@@ -6,8 +6,6 @@ annotation would give other classes, so it can't replace a class that is not loa
 annotation against which the restored value need not be validated. `zones` has the time zones.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable
 from contextlib import suppress
@@ -103,7 +101,7 @@ class StepCodec:
             else:
                 plain = _plain_json(value, default=_skip_model)
             plain, layout = self._models.describe(value, plain)
-        except (ValueError, TypeError, RecursionError):
+        except ValueError, TypeError, RecursionError:
             return {}
         if not layout:
             return {}

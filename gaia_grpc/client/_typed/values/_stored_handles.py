@@ -1,7 +1,5 @@
 """Stores a `TaskHandle` as the value of a step: `value` has its id, and `handle` its task type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 from weakref import WeakValueDictionary

@@ -6,8 +6,6 @@ one. So the member of an unset field stands between two tabs, with one of its co
 text ends with `MARKED_END`. Every other reader sees only white space.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Set
 from typing import Any

@@ -1,19 +1,17 @@
 """Stores the time zones in a step's value, whose JSON has only offsets."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections import defaultdict, deque
 from collections.abc import Callable, Mapping
 from datetime import datetime
-from typing import Any, TypeAlias
+from typing import Any
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from pydantic import BaseModel
 
 from gaia_grpc.errors import UndecodableError
 
-Zones: TypeAlias = dict[str, list[str]]
+type Zones = dict[str, list[str]]
 """By a time's text, the zone of each of its occurrences, or "". Two zones may share an offset."""
 
 
@@ -43,7 +41,7 @@ def with_zones(copy: Any, zones: Zones) -> Any:
 def _in_zone(moment: datetime, name: str) -> datetime:
     try:
         local = moment.replace(tzinfo=ZoneInfo(name))
-    except (ZoneInfoNotFoundError, ValueError):
+    except ZoneInfoNotFoundError, ValueError:
         raise UndecodableError(f"this worker lacks the time zone {name}; install tzdata") from None
     # `astimezone` would move a time of the hour that clocks skip.
     return local if local.utcoffset() == moment.utcoffset() else moment.astimezone(local.tzinfo)

@@ -5,8 +5,6 @@ Nothing is stored about a warning. It comes once, since only one run crosses the
 The threshold is 80 % of each limit. There is no warning for the limit of the output.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from gaia_grpc.client._typed.waits._children import Children

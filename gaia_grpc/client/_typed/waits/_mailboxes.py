@@ -4,8 +4,6 @@ Concurrent calls of `next` take turns, and each one's timeout starts with its tu
 out or is cancelled loses no message.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Awaitable, Callable

@@ -1,20 +1,17 @@
 """Sends a flow's requests about its children in order, and merges those of concurrent calls."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from gaia_grpc.client.attempts import discard_outcome
 from gaia_grpc.errors import GaiaError
 
 MAX_BATCH_TASKS = 200
 MAX_BATCH_BYTES = 256 << 10
-_T = TypeVar("_T")
-_Start = Callable[[Sequence[_T]], Awaitable[object]]
+type _Start[T] = Callable[[Sequence[T]], Awaitable[object]]
 
 
 @dataclass
@@ -43,7 +40,7 @@ class Requests:
         self._unsent.clear()
         return self._append(send)
 
-    async def share(self, start: _Start[_T], items: Sequence[_T], size_bytes: int = 0) -> None:
+    async def share[T](self, start: _Start[T], items: Sequence[T], size_bytes: int = 0) -> None:
         """Calls `start`, also with the items of concurrent calls. It must be safe to repeat."""
         batch = self._unsent.get(start)
         if batch is None or not batch.has_room(len(items), size_bytes):

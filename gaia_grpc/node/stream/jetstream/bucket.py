@@ -9,8 +9,6 @@ is frozen. Each piece names the last message of its subject, and the servers ref
 came between. The next snapshot deletes the fence, and stands in for it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import uuid

@@ -9,8 +9,6 @@ pause of each fault. A peer logs `engine_lost` or `waiting_for_engine` while few
 respond.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import re

@@ -3,8 +3,6 @@
 It is a NATS `.creds` file, or has `USER:PASSWORD` or a token.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Reads entries of a log by their position. The leader of the stream answers."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import sys

@@ -11,8 +11,6 @@ If another program writes to the cell's subject, all peers skip its messages, an
 `foreign_entry_skipped`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import OrderedDict, deque

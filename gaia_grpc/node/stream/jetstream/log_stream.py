@@ -1,7 +1,5 @@
 """`JetStreamLog`: the `LogStream` of one cell on NATS JetStream."""
 
-from __future__ import annotations
-
 import json
 import uuid
 from collections.abc import Callable, Sequence
@@ -136,7 +134,7 @@ class JetStreamLog:
             await step(self._bucket.delete)  # an interrupted restore may have left another backup
             await step(lambda: self._bucket.store(summary, path))
             await step(lambda: streams.create_log(connection, new, config, summary.index + 1))
-        except (StartupError, StorageFullError):
+        except StartupError, StorageFullError:
             with suppress(GaiaError):
                 await streams.delete_unused(connection, new)
             raise

@@ -8,8 +8,6 @@ erasure. Each peer has one connection with 4 subscriptions, and so has `gaia res
 `max_payload` of 64 KB suffices, since a large call is sent in chunks.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import suppress

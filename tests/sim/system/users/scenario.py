@@ -85,7 +85,7 @@ class User:
     def _unless(self, is_excused):
         try:
             yield
-        except (AssertionError, errors.DomainError, errors.UnauthenticatedError):
+        except AssertionError, errors.DomainError, errors.UnauthenticatedError:
             if not is_excused():
                 raise
             self.count("scenarios ended by a timer")

@@ -1,7 +1,5 @@
 """The kinds of tasks and flows in a mix. A kind is also the task's type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from random import Random

@@ -1,7 +1,5 @@
 """A random mix of jobs on the state machine. One worker makes one claim in each tick."""
 
-from __future__ import annotations
-
 from random import Random
 
 from gaia.task.v1 import task_pb2

@@ -15,8 +15,6 @@ These are the promises and their limits:
   retried or requeued. With a fair key, it waits for its whole line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from gaia_grpc.state.tasks.record import BLOCKED, COMPLETED

@@ -1,7 +1,5 @@
 """The queue as an observer sees it. It never reads the place or the epoch of a task."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 

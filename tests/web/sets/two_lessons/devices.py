@@ -1,7 +1,5 @@
 """A student's device: the page in Chromium, or a program that makes the page's calls."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import json

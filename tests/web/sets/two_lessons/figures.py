@@ -1,7 +1,5 @@
 """Compares the teacher's pages and files with the ledger."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

@@ -1,7 +1,5 @@
 """The hand-ins of a class on two days, and the figures that follow from them by hand."""
 
-from __future__ import annotations
-
 import itertools
 import os
 from collections import Counter

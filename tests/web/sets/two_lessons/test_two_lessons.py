@@ -4,8 +4,6 @@ With GAIA_LONG=1 it has 30 students instead of 15, every student has Chromium, a
 move on to the evening.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from datetime import UTC, datetime
