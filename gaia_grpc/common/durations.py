@@ -7,9 +7,8 @@ reads its settings with it: the texts of its errors are part of replicated resul
 import re
 from collections.abc import Mapping
 from contextlib import suppress
-from types import MappingProxyType
 
-_UNITS_MS: Mapping[str, int] = MappingProxyType(
+_UNITS_MS: Mapping[str, int] = frozendict(
     {"ms": 1, "s": 1_000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
 )
 _DURATION = re.compile(r"(\d{1,12})(?:\.(\d{1,9}))?(ms|s|m|h|d)", re.ASCII)

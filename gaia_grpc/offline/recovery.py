@@ -47,6 +47,7 @@ from gaia_grpc.storage.directory import DataDirectory
 from gaia_grpc.storage.sealed_archive import read_archive, write_archive
 from gaia_grpc.storage.stopped import StoppedDirectory, read_stopped
 from gaia_grpc.transport.api import Member
+lazy from gaia_grpc.tls import folder as tls_folder  # open clusters need no cryptography
 
 __all__ = [
     "CellTarget", "Contents", "Principal", "Recovered", "back_up_directory", "find_cluster_id",
@@ -358,16 +359,14 @@ def _describe_restored(found: Recovered, machine: StateMachine, first: bytes) ->
 
 
 def _certify(data_dir: Path, source: Path | None) -> None:
-    from gaia_grpc.tls import folder  # open clusters need no cryptography
-
     try:
         data_dir.mkdir(mode=0o700, parents=True, exist_ok=True)
         if source is None:
-            folder.create(data_dir / folder.NAME, datetime.now(UTC))
+            tls_folder.create(data_dir / tls_folder.NAME, datetime.now(UTC))
         else:
-            folder.copy_ca(source, data_dir / folder.NAME)
+            tls_folder.copy_ca(source, data_dir / tls_folder.NAME)
     except OSError as error:
-        raise StartupError(f"{data_dir / folder.NAME}: can't be written: {error}") from error
+        raise StartupError(f"{data_dir / tls_folder.NAME}: can't be written: {error}") from error
 
 
 def _decode(content: Iterable[bytes]) -> StateMachine:

@@ -3,16 +3,19 @@
 import asyncio
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import GaiaError
 from gaia_grpc.node.api import ClusterControl, ReplicatedLog, SnapshotSource
+lazy from gaia_grpc.server.peer_port import PeerPort
+lazy from gaia_grpc.services.monitoring.traces import Traces
+lazy from gaia_grpc.tls.ports import PeerCredentials
 
-if TYPE_CHECKING:
-    from gaia_grpc.server.peer_port import PeerPort
-    from gaia_grpc.services.monitoring.traces import Traces
-    from gaia_grpc.tls.ports import PeerCredentials
+# `dataclass` evaluates the annotations of its fields, which would load these modules.
+type _PeerPort = PeerPort
+type _PeerCredentials = PeerCredentials
+type _Traces = Traces
 
 
 class HostedLog(ReplicatedLog, SnapshotSource, Protocol):
@@ -42,9 +45,9 @@ class Hosted:
 
     log: HostedLog
     control: ClusterControl | None = None
-    peer_port: PeerPort | None = None
-    tls: PeerCredentials | None = None
-    traces: Traces | None = None
+    peer_port: _PeerPort | None = None
+    tls: _PeerCredentials | None = None
+    traces: _Traces | None = None
     is_new: bool = False
     """Whether the peer has belonged to no cluster yet."""
 
@@ -53,8 +56,6 @@ def open_traces(config: PeerConfig, stack: AsyncExitStack) -> Traces | None:
     """Lets a peer take part in traces, if they are on. Only here OpenTelemetry is loaded."""
     if not config.traces:
         return None
-    from gaia_grpc.services.monitoring.traces import Traces
-
     traces = Traces(config.node_id)
     stack.callback(traces.close)
     return traces

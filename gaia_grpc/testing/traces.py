@@ -6,7 +6,6 @@ not sorted by time. All chance comes from a seeded `random.Random`, so a trace c
 
 import random
 from collections.abc import Callable, Mapping, Sequence
-from types import MappingProxyType
 
 type Sample = tuple[str, float, int]
 
@@ -96,7 +95,7 @@ def mixed_struggle(draw: random.Random) -> list[Sample]:
     ]
 
 
-TROUBLES: Mapping[str, Callable[[random.Random], list[Sample]]] = MappingProxyType(
+TROUBLES: Mapping[str, Callable[[random.Random], list[Sample]]] = frozendict(
     {
         "excessive_errors": excessive_errors,
         "repeated_errors": repeated_errors,

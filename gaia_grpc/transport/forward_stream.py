@@ -11,7 +11,6 @@ before a client depends on it, and an election needs no new connection.
 import asyncio
 from collections import deque
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import grpc
 from gaia.raft.v1 import raft_pb2 as pb
@@ -33,8 +32,7 @@ from gaia_grpc.transport.options import TransportOptions
 from gaia_grpc.transport.wire import hello_to_proto
 from gaia_grpc.transport.wire_calls import call_to_proto, outcome_from_proto
 
-if TYPE_CHECKING:
-    ForwardCall = grpc.aio.StreamStreamCall[pb.ForwardRequest, pb.ForwardResponse]
+type ForwardCall = grpc.aio.StreamStreamCall[pb.ForwardRequest, pb.ForwardResponse]
 
 OVERLOAD_RETRY_MS = 50
 

@@ -9,7 +9,7 @@ import asyncio
 import weakref
 import zlib
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import grpc
 from gaia.raft.v1 import raft_pb2 as pb
@@ -25,8 +25,7 @@ from gaia_grpc.transport.snapshot_intake import IDLE, SIZE, SUPERSEDED, Snapshot
 from gaia_grpc.transport.wire import hello_to_proto
 from gaia_grpc.transport.wire_calls import offer_from_proto, offer_to_proto
 
-if TYPE_CHECKING:
-    SnapshotCall = grpc.aio.StreamUnaryCall[pb.InstallSnapshotRequest, pb.InstallSnapshotResponse]
+type SnapshotCall = grpc.aio.StreamUnaryCall[pb.InstallSnapshotRequest, pb.InstallSnapshotResponse]
 
 Context = grpc.aio.ServicerContext
 

@@ -9,7 +9,6 @@ A new type changes results, so it needs a new feature level: see TESTING.md.
 
 from array import array
 from collections.abc import Mapping
-from types import MappingProxyType
 from typing import Final
 
 from gaia_grpc.state.windows import spellings
@@ -51,7 +50,7 @@ def _places() -> Mapping[str, tuple[int, ...]]:
     for channel, types in _TYPES_OF:
         for metric_type in types:
             found[metric_type] = (*found.get(metric_type, ()), CHANNELS.index(channel))
-    return MappingProxyType(found)
+    return frozendict(found)
 
 
 PLACES_OF: Final = _places()

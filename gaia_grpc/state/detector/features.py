@@ -16,7 +16,6 @@ from array import array
 from bisect import bisect_right
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from gaia_grpc.state.detector.answers import RANGE_US, VALUES_A_US
@@ -146,7 +145,7 @@ def _sums() -> Mapping[str, tuple[tuple[int, Weights, tuple[int, ...]], ...]]:
     found["blur"] = ((BLUR, _positive, _ALL),)
     found["rapid_repeat"] = ((RAPID, _positive, _ALL),)
     found["response_time"] = ((LOGS, _logs, _MINUTE), (TIMED, _present, _MINUTE))
-    return MappingProxyType(found)
+    return frozendict(found)
 
 
 _SUMS: Final = _sums()

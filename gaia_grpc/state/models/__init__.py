@@ -6,12 +6,11 @@ level, so all peers know the chosen one.
 """
 
 from collections.abc import Mapping
-from types import MappingProxyType
 from typing import Final
 
 from gaia_grpc.state.models import any_1, default_1, math_1
 from gaia_grpc.state.models.form import Model
 
-MODELS: Final[Mapping[str, Model]] = MappingProxyType(
+MODELS: Final[Mapping[str, Model]] = frozendict(
     {each.version: each for each in (any_1.MODEL, default_1.MODEL, math_1.MODEL)}
 )

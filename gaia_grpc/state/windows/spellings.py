@@ -7,12 +7,11 @@ Each type is stored and shown as its app sent it. The detector has one name for 
 
 from collections.abc import Callable, Mapping
 from functools import lru_cache
-from types import MappingProxyType
 from typing import Final
 
 from gaia_grpc.state.base.commands import SPELLINGS_LEVEL
 
-WORDS: Final[Mapping[str, tuple[str, ...]]] = MappingProxyType(
+WORDS: Final[Mapping[str, tuple[str, ...]]] = frozendict(
     {
         "accuracy": (),
         "attempts": (),
