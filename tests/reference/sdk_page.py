@@ -104,15 +104,26 @@ def _constructor(cls: Any) -> Any:
 def _signature(thing: Any) -> str:
     if thing.is_attribute:
         return _attribute(thing)
+    name = thing.name + _type_parameters(thing)
+    if thing.is_type_alias:
+        return f"type {name} = {thing.value}"
     if thing.is_class:
         bases = f"({', '.join(map(str, thing.bases))})" if thing.bases else ""
         init = _constructor(thing)
         made = f"\n{_call(thing.name, init, '')}" if init else ""
-        return f"class {thing.name}{bases}{made}"
+        return f"class {name}{bases}{made}"
     decorators = [str(each.value) for each in thing.decorators]
     marks = "".join(f"@{each}\n" for each in decorators if any(d in each for d in DECORATORS))
-    start = f"{'async ' if 'async' in thing.labels else ''}def {thing.name}"
+    start = f"{'async ' if 'async' in thing.labels else ''}def {name}"
     return marks + _call(start, thing, f" -> {thing.returns}" if thing.returns else "")
+
+
+def _type_parameters(thing: Any) -> str:
+    names = [
+        {"type-var-tuple": "*", "param-spec": "**"}.get(each.kind.value, "") + each.name
+        for each in thing.type_parameters
+    ]
+    return f"[{', '.join(names)}]" if names else ""
 
 
 def _attribute(thing: Any) -> str:
