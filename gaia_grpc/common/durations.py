@@ -47,4 +47,4 @@ def is_same_value(one: str, other: str) -> bool:
 def _value_of(text: str) -> float | str:
     with suppress(ValueError):
         return parse_duration_ms(text)
-    return float(text) if re.fullmatch(r"\d+(?:\.\d+)?", text) else text
+    return float(text) if re.fullmatch(r"\d+(?:\.\d+)?", text, re.ASCII) else text

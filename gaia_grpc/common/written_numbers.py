@@ -22,6 +22,11 @@ from gaia_grpc.errors import InvalidArgumentError
 MAX_CHARACTERS: Final = 40
 MAX_EXPONENT: Final = 99
 WHOLE, DECIMAL, FRACTION, POWER = "whole", "decimal", "fraction", "power"
+SPACES: Final = (
+    "\t\n\v\f\r\x1c\x1d\x1e\x1f \x85\xa0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007"
+    "\u2008\u2009\u200a\u2028\u2029\u202f\u205f\u3000"
+)
+"""The white space of Unicode 14 to 17."""
 
 _SAME: Final = {
     "-": "\u2010\u2011\u2012\u2013\u2014\u2212\uff0d",
@@ -83,7 +88,7 @@ def read_number(
     plain = text.strip(_SAME[" "] + " ")
     if len(plain) > MAX_CHARACTERS:
         raise _no_number()
-    plain = plain.translate(_SCIENCE_SIGNS if science else _NUMBER_SIGNS).strip()
+    plain = plain.translate(_SCIENCE_SIGNS if science else _NUMBER_SIGNS).strip(SPACES)
     parts = _PARTS.fullmatch(_LATE_SIGN.sub(r"\2\1", plain) if science else plain)
     if not parts:
         raise _no_number()

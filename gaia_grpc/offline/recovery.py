@@ -21,6 +21,7 @@ from pathlib import Path
 import structlog
 from gaia.command.v1 import command_pb2
 
+from gaia_grpc.common.previous_python import previous_python
 from gaia_grpc.config.loading import given_options, load_stream_config
 from gaia_grpc.errors import ConfigError, GaiaError, StartupError, StorageDamagedError
 from gaia_grpc.node.api import SnapshotSummary
@@ -225,7 +226,7 @@ def load_snapshot(stopped: StoppedDirectory) -> StateMachine:
     """Returns the state from which the log of a stopped peer goes on."""
     snapshot = stopped.restored.snapshot
     if snapshot is None:
-        return StateMachine()
+        return StateMachine(previous_python())
     return _decode(_read_snapshot(stopped.snapshots, snapshot))
 
 
@@ -370,7 +371,7 @@ def _certify(data_dir: Path, source: Path | None) -> None:
 
 
 def _decode(content: Iterable[bytes]) -> StateMachine:
-    decoder = SnapshotDecoder()
+    decoder = SnapshotDecoder(previous_python())
     for data in content:
         decoder.feed(data)
     return decoder.finish()

@@ -241,4 +241,4 @@ def _change(
         return settings.changed(pairs, version=version, field=field, level=level)
     except InvalidArgumentError as error:
         violation = error.violations[0]
-        raise refusal.invalid(violation.field, violation.description) from error
+        raise refusal.invalid(violation.field, t"{violation.description!a}") from error

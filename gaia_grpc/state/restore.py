@@ -7,6 +7,7 @@ from gaia.command.v1 import snapshot_pb2
 from gaia_grpc.common.wire import read_varint
 from gaia_grpc.errors import StorageDamagedError, StorageError
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
+from gaia_grpc.state.base.old_quotes import DEFAULT_PYTHON
 from gaia_grpc.state.base.snapshot_codec import FORMAT, HEADER, MAX_RECORD_BYTES, TRAILER, tag_of
 from gaia_grpc.state.cluster import too_new_text
 from gaia_grpc.state.machine import StateMachine
@@ -18,8 +19,8 @@ MAX_VARINT_BYTES = 4
 class SnapshotDecoder:
     """Builds a `StateMachine`. After an error it must not be used any more."""
 
-    def __init__(self) -> None:
-        self._machine = StateMachine()
+    def __init__(self, previous_python: str = DEFAULT_PYTHON) -> None:
+        self._machine = StateMachine(previous_python)
         self._buffer = bytearray()
         self._digest = hashlib.sha256()
         self._count = 0

@@ -85,6 +85,8 @@ VARIABLES = {
     "GAIA_CREDENTIALS": "Credentials file for a secure cluster, as `--credentials`.",
     "GAIA_SCHOOL": "School to whose [cell](../operators/cells.md) a command goes, as `--school`.",
     "GAIA_CONFIG": "Configuration file of a peer, as `--config`.",
+    "GAIA_PREVIOUS_PYTHON": "The Python on which the peers ran before 0.14.0, such as `3.11`; see "
+    "[Upgrade](../operators/upgrade.md).",
     "GAIA_PAGES": "Address of `gaia web` in the links that `gaia access` prints, as `--pages`.",
     "GAIA_WEB_CELLS": "Further cells that `gaia web` shows, as `--with-cells`.",
 }

@@ -15,6 +15,7 @@ from gaia.raft.v1 import raft_pb2
 
 from gaia_grpc import __version__
 from gaia_grpc.common.disk_thread import DiskThread
+from gaia_grpc.common.previous_python import previous_python
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import (
     GaiaError,
@@ -84,7 +85,9 @@ class Upkeep:
             lambda: self._announce_now.set(),  # it should know this one soon
         )
         tick_ms = config.consensus.tick_ms
-        self.replica = Replica(stream, Applier(StateMachine(), topics), clock, config, self)
+        self.replica = Replica(
+            stream, Applier(StateMachine(previous_python()), topics), clock, config, self
+        )
         start = StreamStart(stream, folder, disk, config.storage, lambda: self.replica.damage)
         self.snapshots = Snapshots(self.replica, start, folder.store, disk, config.storage, tick_ms)
         self.erasure = Erasure(stream, self.replica, self.snapshots, start)
@@ -239,7 +242,7 @@ class Upkeep:
             self.replica.report_damage(
                 f"the state after entry {said.applied.index} differs between {said.node_id} and "
                 f"{self._config.node_id}: back up from the one whose data is right, and restore "
-                "into a new stream"
+                "into a new stream; during an upgrade, first compare their GAIA_PREVIOUS_PYTHON"
             )
 
     def _silent_ms(self) -> dict[str, int]:

@@ -10,6 +10,7 @@ tasks, unless it follows their type.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from string.templatelib import Template
 from typing import Any
 
 from gaia.command.v1 import command_pb2, query_pb2
@@ -66,8 +67,8 @@ def _check_new_tasks(sight: CallerSight, body: command_pb2.EnqueueTasks) -> None
     for position, spec in enumerate(body.tasks):
         if spec.task_type not in sight.principal.task_types:
             raise _denied(
-                f"this caller's token lacks the task type {spec.task_type!r}: an operator can "
-                "change that with `gaia access set`",
+                t"this caller's token lacks the task type {spec.task_type!r}: an operator can "
+                t"change that with `gaia access set`",
                 f"tasks[{position}].task_type",
             )
         for place, name in enumerate(spec.depends_on):
@@ -102,7 +103,7 @@ def _check_list(sight: CallerSight, body: task_pb2.ListTasksRequest) -> None:
     _require_visible(sight, body.parent_task_id)
 
 
-def _denied(message: str, field: str) -> Refused:
+def _denied(message: str | Template, field: str) -> Refused:
     return refused(refusal.PERMISSION_DENIED, "NOT_YOURS", message, field=field, transient=True)
 
 

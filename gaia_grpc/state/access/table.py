@@ -250,7 +250,7 @@ class AccessTable:
         if not found or self._context.feature_level < LEAVING_LEVEL:
             raise refusal.not_found("teacher", address)
         if len(found) > 1:
-            text = f"several teachers' ids differ from {address!r} only in letter case"
+            text = t"several teachers' ids differ from {address!r} only in letter case"
             details = {"teacher": address, "spellings": str(len(found))}
             raise refused(refusal.NOT_FOUND, "NOT_FOUND", text, details=details)
         return found[0]

@@ -18,6 +18,7 @@ from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import FAILED_PRECONDITION, invalid, not_found, refused
 from gaia_grpc.state.base.snapshot import Frozen, Part, records_section
+from gaia_grpc.state.base.text import is_digits
 from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.windows.timelines import LIVE, Timelines
 
@@ -78,7 +79,7 @@ class AlertStore:
     def existing(self, alert_id: str) -> AlertRecord:
         """The record of an id. Raises `Refused` (NOT_FOUND)."""
         digits = alert_id.removeprefix(ID_PREFIX)
-        known = digits.isascii() and digits.isdigit() and len(digits) <= 18
+        known = is_digits(digits) and len(digits) <= 18
         record = self.records.get(int(digits)) if known else None
         if record is None or alert_id != f"{ID_PREFIX}{record.number}":
             raise not_found("alert", alert_id)

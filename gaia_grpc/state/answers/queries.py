@@ -34,8 +34,9 @@ def visible_room(context: Context, store: AnswerStore, classroom_id: str) -> Roo
 
 def no_question(context: Context, classroom_id: str, question_id: str) -> refusal.Refused:
     """Names the classroom too, since it may be the wrong one of the two ids."""
-    place = f" in the classroom {classroom_id!r}" if context.feature_level >= LMS_LEVEL else ""
-    text = f"no question {question_id!r}{place}"
+    text = t"no question {question_id!r}"
+    if context.feature_level >= LMS_LEVEL:
+        text += t" in the classroom {classroom_id!r}"
     return refusal.refused(refusal.NOT_FOUND, "NOT_FOUND", text, details={"question": question_id})
 
 

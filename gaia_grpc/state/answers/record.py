@@ -8,6 +8,8 @@ from typing import Final, NamedTuple
 from gaia.answer.v1 import answer_pb2
 from gaia.command.v1 import answer_record_pb2
 
+from gaia_grpc.state.base.text import is_digits
+
 type Verdict = answer_pb2.Verdict.ValueType
 NO_VERDICT: Final = answer_pb2.VERDICT_UNSPECIFIED
 CORRECT: Final = answer_pb2.VERDICT_CORRECT
@@ -49,7 +51,7 @@ def answer_id_of(number: int) -> str:
 def answer_number_of(answer_id: str) -> int:
     """Returns the number in the id of an answer, or 0 if it is no such id."""
     digits = answer_id[len(ID_PREFIX) :]
-    if not (digits.isascii() and digits.isdecimal() and len(digits) <= 20):
+    if not (is_digits(digits) and len(digits) <= 20):
         return 0
     return int(digits) if answer_id_of(int(digits)) == answer_id else 0
 

@@ -164,7 +164,7 @@ class SetTable:
                 text = "it has answers, so its text, kind and choices can't change"
                 raise refused(refusal.FAILED_PRECONDITION, "QUESTION_HAS_ANSWERS", text)
         except Refused as error:
-            cause = error.refusal
+            cause = self._context.refusal_of(error)
             raise refused(
                 cause.kind,
                 cause.reason,

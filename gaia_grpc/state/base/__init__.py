@@ -4,6 +4,7 @@
     declarations.py      each command and query: its level, check of ownership, scope and cost
     commands.py          feature levels, and commands as bytes
     refusal.py           results that say why a command was not carried out
+    text.py              text without Unicode tables; old_quotes.py for logs that used them
     failure.py           the error of an entry that can't be applied
     settings.py          values of the replicated settings; setting_table.py lists them
     grants.py            grants to waiting callers, taken back unless they are accepted

@@ -18,6 +18,7 @@ every machine gets the same bits.
 from dataclasses import dataclass
 from typing import Final
 
+from gaia_grpc.state.base.text import lower
 from gaia_grpc.state.detector.channels import (
     ACCURACY_TYPE,
     ERROR_TYPES,
@@ -95,7 +96,7 @@ def estimate(window: StudentWindow, app_name: str, end_ms: int, window_ms: int) 
     streak_limit = STREAK_CAP * MICRO
     streak = min(streak_micro(window, end_ms, window_ms, streak_limit), streak_limit) / MICRO
     base, logit = BASE_RATE, BASE_LOGIT
-    if app_name.lower().startswith("math"):
+    if lower(app_name).startswith("math"):
         base, logit = MATH_BASE_RATE, MATH_BASE_LOGIT
     inputs = (
         (ERROR_RATE, (wrong + 1.0) / (decisions + 4.0)),

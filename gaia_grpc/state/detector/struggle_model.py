@@ -22,6 +22,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from gaia_grpc.state.base.settings import Settings
+from gaia_grpc.state.base.text import lower
 from gaia_grpc.state.detector.features import FAILURE, FEATURES, Reading, read
 from gaia_grpc.state.detector.prior_model import logistic
 from gaia_grpc.state.models import MODELS
@@ -146,7 +147,7 @@ class Detector:
 
     def model_of(self, app_name: str) -> Model:
         """The model of an app, by the start of its name."""
-        return self._math if app_name.lower().startswith(MATH_PREFIX) else self._default
+        return self._math if lower(app_name).startswith(MATH_PREFIX) else self._default
 
     def due(self, window: StudentWindow, clock_ms: int) -> bool:
         """Whether new metrics may lead to an evaluation; at most one in

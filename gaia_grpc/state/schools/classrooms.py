@@ -250,7 +250,7 @@ class ClassroomTable:
         for item in body.classrooms:
             record = record_of(item)
             if record.classroom_id in changes:
-                raise refusal.invalid("classrooms", f"{record.classroom_id!r} is there twice")
+                raise refusal.invalid("classrooms", t"{record.classroom_id!r} is there twice")
             known = self._records.get(record.classroom_id)
             # The caller can't have read a classroom that is hidden from it.
             if context.sees(record.classroom_id) or item.expected_update_time.ByteSize():
@@ -400,8 +400,8 @@ class ClassroomTable:
             raise refusal.refused(
                 refusal.ALREADY_EXISTS,
                 "NAME_TAKEN",
-                f"another school has a classroom {known.classroom_id!r}: the ids of all schools "
-                "in a cell must differ",
+                t"another school has a classroom {known.classroom_id!r}: the ids of all schools "
+                t"in a cell must differ",
                 field="classroom_id",
             )
         return named or owner

@@ -65,7 +65,7 @@ def check_expected(item: classroom_pb2.ClassroomImport, known: Classroom | None)
         raise refusal.refused(
             refusal.FAILED_PRECONDITION,
             "CLASSROOM_CHANGED",
-            f"the classroom {item.classroom_id!r} has changed since it was read",
+            t"the classroom {item.classroom_id!r} has changed since it was read",
             details={"classroom": item.classroom_id},
         )
     if item.delete and known is None:

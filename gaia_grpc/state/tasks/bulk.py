@@ -363,4 +363,4 @@ def _token(body: task_pb2.BulkUpdateTasksRequest, left: _Range, *, always: bool 
     if left.first > left.last and not always:
         return ""
     text = f"{left.first} {left.last} {left.began_ms} {left.cancel_id or ''}"
-    return page_tokens.encode(_selection(body), text.rstrip())
+    return page_tokens.encode(_selection(body), text.rstrip(" "))

@@ -13,6 +13,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.common.task_parts import describe_wait
 from gaia_grpc.state.base import page_tokens
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.base.text import lower
 from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.sessions.record import HEALTHY, Session
 from gaia_grpc.state.sessions.score import NONE, affinity_score
@@ -179,7 +180,7 @@ class TaskExplainer:
         if task.state == CLAIMED and task.session_id == session.session_id:
             parts.append("holds the task")
         elif NOT_PENDING in obstacles:
-            parts.append(f"the task is {state_name(task.state).lower()}")
+            parts.append(f"the task is {lower(state_name(task.state))}")
         elif first is not None:
             why = _why_first(session, first, task, self._store.age.epoch_at(now_ms))
             parts.append(f"{first.task_id} goes first: {why}")
@@ -247,7 +248,7 @@ class TaskExplainer:
         reason = f" ({task.last_error})" if task.last_error else ""
         is_used = ChildOutcomes(self._context, self._store).is_used(task)
         advice = "its flow has continued without it" if is_used else "needs RequeueTask"
-        return f"{state_name(task.state).lower()}{reason}; {advice}"
+        return f"{lower(state_name(task.state))}{reason}; {advice}"
 
     def _describe_blocked(self, task: Task) -> str:
         """Names the open dependencies and their states."""
@@ -260,7 +261,7 @@ class TaskExplainer:
         named = []
         for number in waiting_for[:MOST_NAMED]:
             other = self._store.numbered(number)
-            standing = state_name(other.state).lower() if other is not None else "not retained"
+            standing = lower(state_name(other.state)) if other is not None else "not retained"
             named.append(f"{task_id_of(number)} ({standing})")
         more = len(waiting_for) - len(named)
         if more:

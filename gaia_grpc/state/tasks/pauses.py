@@ -81,7 +81,7 @@ class TypePauses:
             state = f"paused only for single schools, such as {schools[0]}: name the school"
         else:
             state = "not paused"
-        message = f"the type {body.task_type!r} is {state}"
+        message = t"the type {body.task_type!r} is {state}"
         raise refusal.refused(refusal.NOT_FOUND, "NOT_FOUND", message)
 
     def _school_id(self) -> str:

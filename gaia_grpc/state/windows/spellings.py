@@ -10,6 +10,7 @@ from functools import lru_cache
 from typing import Final
 
 from gaia_grpc.state.base.commands import SPELLINGS_LEVEL
+from gaia_grpc.state.base.text import lower
 
 WORDS: Final[Mapping[str, tuple[str, ...]]] = frozendict(
     {
@@ -39,7 +40,7 @@ SUCCESS_TYPES: Final = ("completion", "correct")
 
 
 def _plain(metric_type: str) -> str:
-    return metric_type.lower().replace("_", "").replace("-", "")
+    return lower(metric_type).replace("_", "").replace("-", "")
 
 
 _NAMES: Final = {_plain(word): name for name, others in WORDS.items() for word in (name, *others)}
