@@ -13,6 +13,7 @@ from gaia_grpc.cli.upkeep import download
 from gaia_grpc.client import connect_blocking
 from gaia_grpc.testing import Cluster
 from tests.support.balancer import balancer
+from tests.support.lazy_names import replace_everywhere
 
 pytestmark = pytest.mark.e2e
 
@@ -102,7 +103,7 @@ def test_a_backup_waits_for_the_end_of_an_election(cluster, tmp_path, monkeypatc
                 status.leader_id, status.writable = "", False
         return found
 
-    monkeypatch.setattr(connect, "peer_statuses", during_an_election)
+    replace_everywhere(monkeypatch, "gaia_grpc.cli.connect.peer_statuses", during_an_election)
     assert main(["backup", str(tmp_path / "backup"), "--cluster", cluster.addresses[0]]) == 0
     assert not leaderless
 

@@ -5,10 +5,10 @@ from types import SimpleNamespace
 import pytest
 from gaia.cluster.v1.cluster_pb2 import GetStatusResponse
 
-from gaia_grpc.cli import connect
 from gaia_grpc.cli.upkeep import backup, download
 from gaia_grpc.cli.upkeep.download import ELECTION_WAIT_S, LEADER_WAIT_S
 from gaia_grpc.errors import UnavailableError
+from tests.support.lazy_names import replace_everywhere
 
 LEADER = {"role": "PEER_ROLE_LEADER", "leader_id": "n0", "writable": True}
 FOLLOWER = {"role": "PEER_ROLE_FOLLOWER", "leader_id": "n9", "writable": True}
@@ -33,8 +33,8 @@ def seconds_to_find(monkeypatch):
 
         clock = SimpleNamespace(monotonic=lambda: sum(slept), sleep=slept.append)
         monkeypatch.setattr(download, "time", clock)
-        monkeypatch.setattr(connect, "require_peer", lambda _: None)
-        monkeypatch.setattr(connect, "peer_statuses", statuses)
+        replace_everywhere(monkeypatch, "gaia_grpc.cli.connect.require_peer", lambda _: None)
+        replace_everywhere(monkeypatch, "gaia_grpc.cli.connect.peer_statuses", statuses)
         assert len(download.find_peers([], may_be_stale=may_be_stale)) == len(peers)
         return sum(slept)
 

@@ -12,6 +12,7 @@ from gaia_grpc.cli.workers import check
 from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.process import free_ports, peer_environment
 from tests.support.forked_commands import run_python
+from tests.support.lazy_names import replace_everywhere
 from tests.support.patience import PATIENCE_S
 from tests.support.worker_process import worker_process
 
@@ -103,7 +104,7 @@ def test_a_long_check_shows_its_progress_and_a_table_of_causes(monkeypatch, caps
         unfit = FlowGroup("chat", "NameError: \x1b[2J", 4, ["t-1", "t-2"])
         return FlowCheck(9, [unfit], [FlowGroup("chat", "it hangs", 2, ["t-3"])], {"prompt-2": 5})
 
-    monkeypatch.setattr("gaia_grpc.cli.workers.running.check_module", check_module)
+    replace_everywhere(monkeypatch, "gaia_grpc.cli.workers.running.check_module", check_module)
     monkeypatch.setattr(check, "time", type("Clock", (), {"monotonic": count(0, 0.5).__next__}))
     assert main(["tasks", "check", "tasks:app"]) == 1
     text, notes = capsys.readouterr()
@@ -122,6 +123,6 @@ def test_an_unchecked_task_fails_the_check_and_a_changed_argument_is_only_listed
     field, code, monkeypatch, capsys
 ):
     result = FlowCheck(1, **{field: [FlowGroup("chat", "its cause", 1, ["t-1"])]})
-    monkeypatch.setattr("gaia_grpc.cli.workers.running.check_module", lambda *_: result)
+    replace_everywhere(monkeypatch, "gaia_grpc.cli.workers.running.check_module", lambda *_: result)
     assert main(["tasks", "check", "tasks:app"]) == code
     assert "its cause" in capsys.readouterr().out

@@ -5,8 +5,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from gaia_grpc.cli import demo, demo_web
+from gaia_grpc.cli import demo
 from gaia_grpc.cli.main import main
+from tests.support.lazy_names import replace_everywhere
 
 
 @pytest.fixture(autouse=True)
@@ -17,7 +18,11 @@ def no_extra(monkeypatch):
 
 @pytest.mark.parametrize("options", [[], ["--cluster", "127.0.0.1:1"]])
 def test_the_demo_reports_a_missing_extra_before_it_starts_anything(options, monkeypatch, capsys):
-    monkeypatch.setattr(demo_web, "hold_class", lambda *_: pytest.fail("the demo has started"))
+    replace_everywhere(
+        monkeypatch,
+        "gaia_grpc.cli.demo_web.hold_class",
+        lambda *_: pytest.fail("the demo has started"),
+    )
     assert main(["demo", "--web", *options]) == 1
     printed = capsys.readouterr()
     assert printed.out == ""

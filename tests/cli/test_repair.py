@@ -27,6 +27,7 @@ from gaia_grpc.storage.sqlite_log import write_hard_state, write_meta
 from tests.state.harness import Log, command
 from tests.support.buggy_peer import STUDENT, plant
 from tests.support.failed_log import HARMLESS, POISONED, TERM, FailedLog, files_of, stored
+from tests.support.lazy_names import replace_everywhere
 from tests.support.ports import free_port
 
 
@@ -422,7 +423,9 @@ def test_after_a_schedules_run_it_prints_the_command_that_pauses_the_schedule(is
 )
 def test_the_doctor_warns_of_a_log_that_it_cannot_read(tmp_path, monkeypatch, error, pauses):
     (tmp_path / "raft.db").touch()
-    monkeypatch.setattr(repair, "find_failure", Mock(side_effect=error))
+    replace_everywhere(
+        monkeypatch, "gaia_grpc.offline.repair.find_failure", Mock(side_effect=error)
+    )
     monkeypatch.setattr(stopped_peers, "time", clock := Mock())
     [finding] = stopped_peers.check_log(tmp_path, {})
     assert (finding.warning, finding.text) == (True, f"not checked: {error.message}")
@@ -454,14 +457,14 @@ def test_the_status_names_the_peers_that_hold_timers(capsys):
 
 
 def test_a_start_with_held_timers_says_if_the_saved_options_are_gone(tmp_path, monkeypatch, capsys):
-    monkeypatch.setattr("gaia_grpc.common.stacks.print_stacks_on_signal", lambda: None)
+    replace_everywhere(monkeypatch, "gaia_grpc.common.stacks.print_stacks_on_signal", lambda: None)
     assert main(["serve", "--data-dir", str(tmp_path), "--hold-timers"]) == 2
     assert "has no saved options" in capsys.readouterr().err
 
 
 def test_the_variable_holds_timers_without_the_flag(tmp_path, monkeypatch):
-    monkeypatch.setattr("gaia_grpc.common.stacks.print_stacks_on_signal", lambda: None)
-    monkeypatch.setattr("gaia_grpc.server.process.run", run := Mock(return_value=0))
+    replace_everywhere(monkeypatch, "gaia_grpc.common.stacks.print_stacks_on_signal", lambda: None)
+    replace_everywhere(monkeypatch, "gaia_grpc.server.process.run", run := Mock(return_value=0))
     monkeypatch.setenv("GAIA_HOLD_TIMERS", "true")
     words = ["--node-id", "n1", "--listen", "127.0.0.1:1", "--peer-listen", "127.0.0.1:2"]
     assert main(["serve", *words, "--peer", "n1=127.0.0.1:2", "--data-dir", str(tmp_path)]) == 0

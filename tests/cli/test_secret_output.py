@@ -16,6 +16,7 @@ from gaia_grpc.errors import StartupError
 from gaia_grpc.testing import Cluster, free_ports, peer_environment
 from tests.cli.test_up import free_base_port
 from tests.support.forked_commands import start_python
+from tests.support.lazy_names import replace_everywhere
 from tests.support.local_cluster import until
 
 
@@ -97,7 +98,7 @@ def test_the_links_to_the_pages_of_a_secure_cluster_are_no_secret(redirected, mo
     async def serve(config, tokens, announce):
         announce("127.0.0.1:1")
 
-    monkeypatch.setattr("gaia_grpc.web.server.serve", serve)
+    replace_everywhere(monkeypatch, "gaia_grpc.web.server.serve", serve)
     monkeypatch.setattr("gaia_grpc.cli.web.configure_logs", lambda *_: None)
     code, mode, text = redirected("web --secret-file {folder}/web.secret")
     assert (code, mode, "/cluster#TOKEN" in text) == (0, 0o644, True)

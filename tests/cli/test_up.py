@@ -28,6 +28,7 @@ from gaia_grpc.client.process.signals import on_stop_signals
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.testing.process import PORT_RANGE
 from tests.support.forked_commands import gaia_program, start_python, start_usual_python
+from tests.support.lazy_names import replace_everywhere
 from tests.support.patience import PATIENCE_S
 from tests.support.worker_process import graded
 
@@ -197,9 +198,13 @@ def parts(monkeypatch):
     """Stands in for the processes of `gaia up`. No peer runs, so it ends once it is ready."""
     parts = MagicMock()
     parts.cluster.configure_mock(addresses=[], majority=1, metrics_port=0, authority=None)
-    monkeypatch.setattr("gaia_grpc.cli.local_cluster.plan_cluster", lambda *_, **__: parts.cluster)
-    monkeypatch.setattr("gaia_grpc.cli.local_web.LocalPages", lambda *_: parts.pages)
-    monkeypatch.setattr("gaia_grpc.cli.workers.local.LocalGrader", lambda *_: parts.grader)
+    replace_everywhere(
+        monkeypatch, "gaia_grpc.cli.local_cluster.plan_cluster", lambda *_, **__: parts.cluster
+    )
+    replace_everywhere(monkeypatch, "gaia_grpc.cli.local_web.LocalPages", lambda *_: parts.pages)
+    replace_everywhere(
+        monkeypatch, "gaia_grpc.cli.workers.local.LocalGrader", lambda *_: parts.grader
+    )
     monkeypatch.setattr("gaia_grpc.cli.up.WATCH_INTERVAL_S", 0)
     return parts
 
@@ -218,7 +223,7 @@ def test_it_warns_if_students_cannot_join(parts, tmp_path, monkeypatch, capsys):
     async def refuse(*_):
         raise UnavailableError("no leader")
 
-    monkeypatch.setattr("gaia_grpc.cli.local_room._update", refuse)
+    replace_everywhere(monkeypatch, "gaia_grpc.cli.local_room._update", refuse)
     main(["up", "--data-dir", str(tmp_path)])
     assert re.search(f"students can't join yet.*{READY}", capsys.readouterr().out, re.S)
 

@@ -13,6 +13,7 @@ from gaia_grpc.cli.commands import make_program
 from gaia_grpc.cli.options import walk_commands
 from gaia_grpc.services.access.caller import OF_THE_CELL
 from gaia_grpc.services.registry import METHODS
+from tests.support.lazy_names import replace_everywhere
 
 RESTRICTED_RPCS = {
     "AlertService": """SubscribeAlerts ListAlerts AcknowledgeAlert SnoozeAlert ResolveAlert
@@ -123,7 +124,7 @@ def test_exactly_the_shared_changes_say_so_if_a_school_is_named(school, monkeypa
             command.callback = lambda **_: "ran"
         add_option(group)
 
-    monkeypatch.setattr(school_option, "add_option", add_to_stubs)
+    replace_everywhere(monkeypatch, "gaia_grpc.cli.school_option.add_option", add_to_stubs)
     program, noted = make_program(), []
 
     def run(command):

@@ -21,6 +21,7 @@ from gaia_grpc.http2.channel import Channel
 from gaia_grpc.http2.choice import AUTO, GRPCIO, NGHTTP2, VARIABLE
 from gaia_grpc.testing import Cluster, peer_environment
 from tests.e2e.test_other_clients import need
+from tests.support.lazy_names import replace_everywhere
 from tests.support.patience import PATIENCE_S
 
 
@@ -104,7 +105,7 @@ def test_the_flag_holds_for_the_processes_of_its_command_and_no_longer(monkeypat
         inherited.append(peer_environment()[VARIABLE])
         raise ConfigError("enough")
 
-    monkeypatch.setattr("gaia_grpc.cli.local_cluster.plan_cluster", plan_cluster)
+    replace_everywhere(monkeypatch, "gaia_grpc.cli.local_cluster.plan_cluster", plan_cluster)
     main(["up", "--transport", NGHTTP2])
     assert inherited == [NGHTTP2]
     assert VARIABLE not in os.environ

@@ -17,6 +17,7 @@ from gaia_grpc.cli.school_option import SCHOOL
 from gaia_grpc.cli.upkeep import repair
 from gaia_grpc.client import Usage
 from tests.cli.options.program import run
+from tests.support.lazy_names import replace_everywhere
 
 CLUSTER = "127.0.0.1:1"
 VARIABLES = ("GAIA_CREDENTIALS", "GAIA_TRANSPORT")
@@ -268,10 +269,12 @@ def test_each_option_reaches_the_code_that_does_the_work(case, tmp_path, monkeyp
     for name in VARIABLES:
         monkeypatch.delenv(name, raising=False)
     for name in SKIPPED:
-        monkeypatch.setattr(f"gaia_grpc.{name}", lambda *_, **__: "skipped")
+        replace_everywhere(monkeypatch, f"gaia_grpc.{name}", lambda *_, **__: "skipped")
     for name in FORBIDDEN:
-        monkeypatch.setattr(f"gaia_grpc.{name}", lambda *_, **__: pytest.fail("the wrong work"))
-    monkeypatch.setattr(f"gaia_grpc.{case.target}", stop)
+        replace_everywhere(
+            monkeypatch, f"gaia_grpc.{name}", lambda *_, **__: pytest.fail("the wrong work")
+        )
+    replace_everywhere(monkeypatch, f"gaia_grpc.{case.target}", stop)
     with pytest.raises(Reached) as reached:
         run(shlex.split(case.line))
     assert {path: pick(reached.value.args[0], path) for path in case.expected} == case.expected

@@ -5,9 +5,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from gaia_grpc.benchmarks import run as benchmarks
 from gaia_grpc.testing._conformance import _run
 from tests.cli.options.program import run
+from tests.support.lazy_names import replace_everywhere
 
 
 def test_bench_writes_to_its_folder_and_prints_json(tmp_path, monkeypatch, capsys):
@@ -19,8 +19,8 @@ def test_bench_writes_to_its_folder_and_prints_json(tmp_path, monkeypatch, capsy
         (folder / "report.json").write_text('{"figures": []}')
         return folder / "report.html", folder / "report.json"
 
-    monkeypatch.setattr(benchmarks, "run_benchmarks", measure)
-    monkeypatch.setattr(benchmarks, "write_report", write_report)
+    replace_everywhere(monkeypatch, "gaia_grpc.benchmarks.run.run_benchmarks", measure)
+    replace_everywhere(monkeypatch, "gaia_grpc.benchmarks.run.write_report", write_report)
     assert run(["bench", "--out", str(tmp_path), "--json"]) == 0
     assert capsys.readouterr().out == (tmp_path / "report.json").read_text()
 
