@@ -20,9 +20,9 @@ LOOPBACK = "--base-url http://127.0.0.1:1"
 MODULE = """
 import asyncio
 
-async def setup(worker, client):
+async def setup(worker: Unknown, client: Unknown):
     @worker.task("shout")
-    async def shout(job):
+    async def shout(job: Unknown):
         print("shouting", flush=True)
         while not job.stopping:
             await asyncio.sleep(0.01)

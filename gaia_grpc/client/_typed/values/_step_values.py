@@ -14,7 +14,11 @@ from typing import Any
 
 from pydantic import BaseModel, ValidationError
 
-from gaia_grpc.client._typed.values._annotations import classes_in, has_generic_model
+from gaia_grpc.client._typed.values._annotations import (
+    UndefinedNameError,
+    classes_in,
+    has_generic_model,
+)
 from gaia_grpc.client._typed.values._changes import Changes
 from gaia_grpc.client._typed.values._codec import (
     NOT_FINITE,
@@ -37,12 +41,20 @@ class StepCodec:
 
     def __init__(self, function: Callable[..., Any], arguments: Iterable[Any] = ()) -> None:
         """The `arguments` may have the class of the value, as in `extract(Mark)`."""
-        self._function, self._codec = function, return_codec(function)
+        self._function, self._undefined = function, ""
+        try:
+            self._codec = return_codec(function)
+        except UndefinedNameError as error:  # a stored value can still be read
+            self._codec, self._undefined = None, str(error)
         self._hint = self._codec.hint if self._codec else Any
         self._name = getattr(function, "__qualname__", type(function).__name__)
         self._arguments = arguments
         self._checked: tuple[Any, Any] | None = None
         """The JSON that `store` has read back without models, and its copy, for the next `load`."""
+
+    def undefined(self) -> str:
+        """Returns what the return annotation lacks, without which a value could arrive changed."""
+        return self._codec.undefined() if self._codec else self._undefined
 
     @cached_property
     def _models(self) -> Models:
