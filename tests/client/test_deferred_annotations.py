@@ -62,7 +62,6 @@ async def through_step(function, store=None):
         (dict[int, float], {17: 9.5}),
         (Verdict, Verdict.PASSED),
         (Sheet, Sheet(Line(3))),
-        (Fraction, Fraction(1, 3)),
     ],
 )
 async def test_a_step_keeps_its_type_whatever_its_parameters_name(hint, value):
@@ -76,6 +75,13 @@ async def test_a_step_keeps_its_type_whatever_its_parameters_name(hint, value):
         store = {}
         for _ in ("the first run", "the replay"):
             assert repr(await through_step(function, store)) == repr(value)
+
+
+async def test_a_step_keeps_a_type_that_is_imported_lazily():
+    def third(_: Unknown) -> Fraction:
+        return Fraction(1, 3)
+
+    assert await through_step(third) == Fraction(1, 3)
 
 
 def whole(_) -> Unknown:
@@ -162,5 +168,5 @@ async def test_hooks_and_handlers_may_name_unknown_classes():
 
     async def lacks_the_job() -> Unknown: ...
 
-    assert TaskHandler(handle).mistake == ""
-    assert "job" in TaskHandler(lacks_the_job).mistake
+    assert TaskHandler(handle, wants_task=False).mistake == ""
+    assert "job" in TaskHandler(lacks_the_job, wants_task=False).mistake

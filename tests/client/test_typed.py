@@ -111,7 +111,7 @@ async def test_a_second_local_run_is_a_retry():
 
     assert await grade.local("ice", store) == await grade.local("ice", store) == Essay(Text="ice")
     assert (calls, store["output"]) == (["ice"], "ice")
-    read.__annotations__["return"] = Scan
+    read.__annotations__ = {"return": Scan}
     with pytest.raises(Fail, match=r"step 'read'.*--from-start"):
         await grade.local("ice", store)
 

@@ -1,8 +1,8 @@
 """The fixed bytecodes of each load and role, and the check against them.
 
 Each new budget accepts all growth before it, so small steps add up unnoticed. The baseline limits
-their sum. It has the budget of 0.8.0, the first release with one, and `full` from 0.9.0. No command
-writes it, and a release does not change it.
+their sum. It has the counts of 0.13.0 on Python 3.15. No command writes it, and a release does not
+change it.
 
 If a count exceeds its limit, find what has grown (`make cost ARGS=--help`), and make that or other
 work of the same load cheaper. If a feature is worth its cost, add an entry to `accepted` in
@@ -10,7 +10,7 @@ baseline.json, with the bytecodes that this feature alone costs:
 
     {"load": "keys", "role": "follower", "bytecodes": 53, "reason": "checks the caller's keys"}
 
-A new load starts with its first counts. For another Python, measure those releases again with
+A new load starts with its first counts. For another Python, measure that release again with
 `--checkout`.
 """
 
