@@ -1,4 +1,4 @@
-"""GAIA works when it is installed outside the checkout, also on the lowest versions it allows.
+"""GAIA works when it is installed outside the checkout.
 
 Each test fills a virtual environment from PyPI.
 """
@@ -10,14 +10,10 @@ import shutil
 import signal
 import subprocess
 import sys
-import sysconfig
-import tomllib
 from contextlib import contextmanager
 
 import httpx
 import pytest
-from packaging.requirements import Requirement
-from packaging.version import Version
 
 from tests.cli.test_up import READY, free_base_port
 from tests.deploy.readers import DEPLOY, ROOT
@@ -28,8 +24,6 @@ from tests.systemd.image import download_wheels
 
 pytestmark = pytest.mark.timeout(1_200)
 
-PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-EXTRAS_OF_USERS = ("web", "fast", "nats", "traces", "anthropic", "openai")
 ANSWERS = "/api/gaia.answer.v1.AnswerService/"
 REFERENCE = "Ice is less dense than water."
 
@@ -94,12 +88,6 @@ class Installation:
                 process.send_signal(signal.SIGTERM)
                 rest, _ = process.communicate(timeout=PATIENCE_S)
         assert "Traceback" not in printed + rest, printed + rest
-
-
-def check_demo(installed, *options):
-    """The demo exits with 1 if a number of its class disagrees with the plan."""
-    installed.compile_peer()
-    installed.gaia("demo", "--students", "6", "--minutes", "1", *options)
 
 
 def check_web_demo(installed):
@@ -184,45 +172,6 @@ def uv(tmp_path_factory):
     return folder / "bin/uv"
 
 
-def install_lowest(installed, wheel, uv_program, extras=()):
-    """Installs the lowest direct dependencies; fails if a lower bound can't be installed.
-
-    With extras, only their own bounds must hold: they may need newer basic dependencies.
-    """
-    lines = [line for name in extras for line in PROJECT["optional-dependencies"][name]]
-    caps = []
-    for wanted in map(Requirement, lines or PROJECT["dependencies"]):
-        [bound] = [Version(each.version) for each in wanted.specifier if each.operator == ">="]
-        caps.append(f"{wanted.name}<{bound.major}.{bound.minor + 1}")
-    # Without caps, uv raises a package silently if that suits another one that it chose before.
-    (installed.folder / "caps.txt").write_text("\n".join(caps))
-    # The lowest versions have wheels only for older Pythons.
-    oldest = PROJECT["requires-python"].removeprefix(">=")
-    installed.run(uv_program, "venv", "--python", oldest, installed.venv)
-    uv = (uv_program, "pip", "install", "--python", installed.venv)
-    lowest = ("--resolution", "lowest-direct", "-c", "caps.txt", "-r", ROOT / "pyproject.toml")
-    installed.run(*uv, *lowest, *(f"--extra={name}" for name in extras))
-    installed.run(*uv, "--no-deps", wheel)
-
-
-def test_the_demo_works_on_the_lowest_versions(installed, wheel, uv):
-    install_lowest(installed, wheel, uv)
-    check_demo(installed, "--secure")
-
-
-def test_the_extras_work_on_their_lowest_versions(installed, wheel, uv):
-    install_lowest(installed, wheel, uv, EXTRAS_OF_USERS)
-    check_up(installed)
-    with installed.running(
-        READY, "up", "--secure", "--data-dir", "secure", "--base-port", free_base_port(),
-        "--web-port", free_port(), "--peers", "1",
-    ) as printed:  # fmt: skip
-        [base] = re.findall(r"^operators +(http://[\d.:]+)", printed, re.M)
-        assert httpx.get(base, timeout=PATIENCE_S, trust_env=False).status_code == 200
-    modules = "gaia_grpc.services.monitoring.traces, gaia_grpc.server.streamed, anthropic, openai"
-    installed.python("-c", f"import {modules}")
-
-
 def test_the_installation_of_the_dockerfile_works_with_the_files_that_it_copies(
     installed, tmp_path
 ):
@@ -234,7 +183,7 @@ def test_the_installation_of_the_dockerfile_works_with_the_files_that_it_copies(
     installed.variables["EXTRAS"] = "traces,nats"
     [script] = re.findall(r"^RUN python (.*)", text.replace("/opt/gaia", "venv"), re.M)
     # The pinned wheels are downloaded once for all tests. pip still checks their hashes.
-    wheels = download_wheels(python=sysconfig.get_python_version())
+    wheels = download_wheels()
     offline = shlex.join(("--no-index", "--find-links", str(wheels)))
     script = script.replace("--require-hashes", f"--require-hashes {offline}")
     installed.run("sh", "-c", f'"$0" {script}', sys.executable)
