@@ -19,7 +19,7 @@ import pytest
 
 from tests.cli.init.school import NAME, Done
 from tests.support.shared_bytecode import share_bytecode
-from tests.systemd.image import CACHE, TIMEOUT_S, build_debian, run
+from tests.systemd.image import CACHE, TIMEOUT_S, build_debian, download_python, run
 
 KEEPER = """
 unshare --mount --net --pid --fork --kill-child --mount-proc \
@@ -30,7 +30,7 @@ find "$@" -depth -type d -exec rmdir {} +
 VARIABLES = (
     "HOME=/root", "LANG=C.UTF-8", "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
     "PIP_NO_INDEX=1", "PIP_FIND_LINKS=/srv/wheels", "SYSTEMD_PAGER=",
-    "PYTHONPATH=/srv/bytecode",
+    "PYTHONPATH=/srv/bytecode", "CONDA_PKGS_DIRS=/srv/conda/pkgs", "MAMBA_OFFLINE=true",
 )  # fmt: skip
 PATIENCE_S = 180
 POLL_S, MAX_POLL_S = 0.5, 5.0
@@ -100,6 +100,7 @@ class Network:
 
     def __init__(self, folder, holder, cgroups):
         self.folder, self.cgroups, self.debian = folder, cgroups, build_debian()
+        self.conda = download_python()
         (folder / "bytecode").mkdir()
         share_bytecode(folder / "bytecode")
         self.inside = ("nsenter", f"--target={holder}", "--mount", "--net", "--pid")
@@ -159,6 +160,8 @@ class Machine:
             "--drop-capability=CAP_SYS_TIME", f"--network-namespace-path=/run/netns/{self.name}",
             f"--bind={network.folder}/share:/srv/share", f"--bind-ro={CACHE}/wheels:/srv/wheels",
             f"--bind={network.folder}/bytecode:/srv/bytecode",
+            f"--bind={network.conda}:/srv/conda",
+            f"--bind-ro={network.conda}/micromamba:/usr/local/bin/micromamba",
             f"--bind-ro={network.folder}/origin:/srv/origin",
             f"--bind-ro={network.folder}/inputs:/srv/inputs",
         )  # fmt: skip

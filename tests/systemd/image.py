@@ -1,7 +1,8 @@
-"""What the containers boot and install from: Debian, wheels, and a repository of the versions."""
+"""What the containers boot and install from: Debian, Python, wheels, and a repository."""
 
 import fcntl
 import hashlib
+import os
 import shutil
 import subprocess
 import sys
@@ -14,10 +15,12 @@ from tests.support.pages import ROOT
 
 CACHE = ROOT / ".cache/systemd"
 PACKAGES = (
-    "systemd,systemd-sysv,systemd-container,dbus,python3,python3-venv,git,iproute2,hostname,mount"
+    "systemd,systemd-sysv,systemd-container,dbus,python3,python3-venv,git,iproute2,hostname,mount,"
+    "ca-certificates"
 )
-SUITE, PYTHON = "bookworm", "3.11"
-RELEASE, RELEASE_COMMIT = "0.12.0", "8096c761"
+SUITE, DEBIAN_PYTHON = "bookworm", "3.11"
+PYTHON = "3.15"
+RELEASE, RELEASE_COMMIT = "0.13.0", "2c566e8d"
 """The last release, whose machines and containers are upgraded."""
 TODAY = "today"
 PINNED = "deploy/requirements.txt"
@@ -63,7 +66,26 @@ def _prepare_boot(root):
         (root / f"etc/systemd/system/{name}.timer").symlink_to("/dev/null")
 
 
-def make_repository(folder, wheels=CACHE / "wheels", python=PYTHON):
+def install_python(prefix, *options, **variables):
+    """Installs conda-forge's Python, as the manual does."""
+    if not shutil.which("micromamba"):
+        pytest.skip("needs micromamba to get Python from conda-forge")
+    source = ("--override-channels", "--channel", "conda-forge", f"python={PYTHON}")
+    create = ("micromamba", "create", "--yes", "--prefix", prefix, *options, *source)
+    run(*create, env=os.environ | variables)
+
+
+def download_python():
+    """Returns a cached folder with micromamba, and the packages that it needs for Python."""
+    folder = CACHE / f"conda-{PYTHON}"
+    if not (folder / "micromamba").exists():
+        with tempfile.TemporaryDirectory() as scratch:
+            install_python(Path(scratch, "python"), CONDA_PKGS_DIRS=str(folder / "pkgs"))
+        shutil.copy(shutil.which("micromamba"), folder)
+    return folder
+
+
+def make_repository(folder, wheels=CACHE / "wheels", release_python=DEBIAN_PYTHON):
     """Commits the last release if git has it, and then the work tree; returns their tags."""
     own = ("git", "-C", folder, "-c", "user.name=test", "-c", "user.email=test@example.org")
     run("git", "init", "--quiet", "--initial-branch=main", folder)
@@ -74,11 +96,10 @@ def make_repository(folder, wheels=CACHE / "wheels", python=PYTHON):
     names = run("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", cwd=ROOT)
     pack = ("tar", "--create", "--null", "--ignore-failed-read", "--files-from=-")
     archives[TODAY] = run(*pack, cwd=ROOT, input=names)
-    download_wheels(ROOT / PINNED, wheels, python)  # releases seldom need further ones
     for tag, archive in archives.items():
         run(*own, "rm", "-r", "--quiet", "--ignore-unmatch", ".")
         run("tar", "--extract", "--no-same-owner", cwd=folder, input=archive)
-        download_wheels(folder / PINNED, wheels, python)
+        download_wheels(folder / PINNED, wheels, PYTHON if tag == TODAY else release_python)
         run(*own, "add", "--all", "--force")
         run(*own, "commit", "--quiet", "--no-gpg-sign", "--message", tag)
         run(*own, "tag", "--no-sign", tag)

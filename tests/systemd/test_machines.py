@@ -13,8 +13,17 @@ from gaia_grpc import __version__
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.cli.init.manual import PLACES, blocks
 from tests.cli.init.school import NAME, Done, write_inputs
+from tests.support.pages import ROOT
 from tests.systemd.containers import open_network
-from tests.systemd.image import RELEASE, RELEASE_COMMIT, TODAY, make_repository, run
+from tests.systemd.image import (
+    DEBIAN_PYTHON,
+    PYTHON,
+    RELEASE,
+    RELEASE_COMMIT,
+    TODAY,
+    make_repository,
+    run,
+)
 
 pytestmark = [
     pytest.mark.slow,
@@ -24,12 +33,24 @@ pytestmark = [
 OWN = "--credentials /var/lib/gaia/operator.json"
 UNITS = "/etc/systemd/system"
 BACKUPS = "/mnt/backup/gaia"
+GET_PYTHON, _ = blocks("Python 3.15 on Debian", (ROOT / "docs/install.md").read_text("utf-8"))
 ROSTER = """
 import ssl, sys, urllib.request
 path = "/api/gaia.classroom.v1.ClassroomService/GetClassroom"
 headers = {"Authorization": f"Bearer {sys.argv[2]}", "Content-Type": "application/json"}
 request = urllib.request.Request(sys.argv[1] + path, b'{"classroomId": "5b"}', headers)
 print(urllib.request.urlopen(request, context=ssl._create_unverified_context()).read())
+"""
+HANDSHAKE = """
+import contextlib, ssl
+from gaia_grpc.web.signin.provider import _trusted
+shown, there, back = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.MemoryBIO(), ssl.MemoryBIO()
+shown.load_cert_chain("/usr/local/share/ca-certificates/school.crt", "/root/ca.key")
+client = _trusted().wrap_bio(back, there, server_hostname="school")
+for end in (client, shown.wrap_bio(there, back, server_side=True)):
+    with contextlib.suppress(ssl.SSLWantReadError):
+        end.do_handshake()
+client.do_handshake()
 """
 SECRETS = {
     "gaia": {"/var/lib/gaia/tls/ca.key", "/var/lib/gaia/operator.json", "/var/lib/gaia/raft.db"},
@@ -61,7 +82,7 @@ class School:
             each.cut_power()
         shutil.rmtree(self.folder / "share", ignore_errors=True)
         (self.folder / "share/export").mkdir(parents=True)
-        self.words, self.key = {"COMMIT": version}, None
+        self.words, self.key = {}, None
         self.replace_disks(version, *self.machines)
 
     def replace_disks(self, version, *machines):
@@ -71,6 +92,8 @@ class School:
             machines[0].boot()
             machines[0].run("git clone --quiet /srv/origin gaia")
             machines[0].run(f"git reset --quiet --hard {version}; cp -r /srv/inputs/* .")
+            if version == TODAY:
+                self.type(machines[0], GET_PYTHON)
             machines[0].run("\n".join(self.printed(version, "1. Install")[0]))
             machines[0].save(layer, "opt", "root/gaia")
         for each in machines:
@@ -91,7 +114,7 @@ class School:
         said = ""
         for printed in lines:
             line = re.sub(r"--host \S+", f"--host {machine.host}", printed)
-            line = re.sub(r"\b(TOKEN|COMMIT|N)\b", lambda found: self.words[found[0]], line)
+            line = re.sub(r"\b(TOKEN|N)\b", lambda found: self.words[found[0]], line)
             done = Done(
                 0, machine.run(line, typed if re.search("--restore|--take", line) else None)
             )
@@ -283,6 +306,23 @@ def work_through_a_night(school):
     school.assert_works()
 
 
+def running_pythons(machine):
+    """Returns the interpreters of the peer, the web server and the worker."""
+    ids = "systemctl show --property=MainPID --value gaia gaia-web gaia-worker"
+    return set(machine.run(f"for id in $({ids}); do readlink /proc/$id/exe; done").split())
+
+
+def add_private_ca(machine):
+    """Installs a CA, and returns a command that fails unless the sign-in trusts it."""
+    key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout /root/ca.key"
+    authority = "-subj /CN=school -addext keyUsage=keyCertSign,digitalSignature"
+    machine.run(
+        f"openssl req -x509 {key} {authority} -out /usr/local/share/ca-certificates/school.crt;"
+        "update-ca-certificates"
+    )
+    return shlex.join(("/opt/gaia/bin/python", "-Ic", HANDSHAKE))
+
+
 def test_the_last_release_is_upgraded_with_a_roll_back_and_its_nightly_jobs_go_on(school):
     first = school.first
     school.begin(RELEASE)
@@ -291,13 +331,21 @@ def test_the_last_release_is_upgraded_with_a_roll_back_and_its_nightly_jobs_go_o
     school.type(first, prepare)
     old = school.status()
     school.words["N"] = str(old["featureLevel"])
+    trusts_private_ca = add_private_ca(first)
+    first.run(trusts_private_ca)
+    assert "found no Python 3.15" in first.try_("git pull; deploy/install.sh").said
+    for each in school.machines:
+        school.type(each, GET_PYTHON)
     school.one_after_another(replace, first)
     assert school.status()["softwareVersion"] == __version__
+    assert running_pythons(first) == {f"/opt/python/bin/python{PYTHON}"}
+    first.run(trusts_private_ca)
     work_through_a_night(school)
     first.run("gaia init")  # as for the night's new names; it writes this version's units
 
     school.one_after_another(*blocks("Roll back"), first)
     assert school.status()["softwareVersion"] == old["softwareVersion"] == RELEASE
+    assert running_pythons(first) == {f"/usr/bin/python{DEBIAN_PYTHON}"}
     work_through_a_night(school)
 
     school.one_after_another(replace)
@@ -308,11 +356,12 @@ def test_the_last_release_is_upgraded_with_a_roll_back_and_its_nightly_jobs_go_o
     for each in school.machines:
         assert each.run("find /etc -name 'gaia*.new' -o -path '/etc/gaia/*.new'") == ""
         assert "nothing was changed" in each.run("gaia init")
+        assert each.run("cat /opt/gaia/previous-python") == f"{DEBIAN_PYTHON}\n"
     check_doctor(school, students=6)
 
 
 @pytest.mark.long
-def test_an_open_cluster_of_the_last_release_goes_on_once_it_says_so(school):
+def test_an_open_cluster_of_the_last_release_is_upgraded(school):
     first, gaia = school.first, "/opt/gaia/bin/gaia"
     school.begin(RELEASE)
     peers = "".join(f'{each.name} = "{each.host}:50151"\n' for each in school.machines)
@@ -320,14 +369,14 @@ def test_an_open_cluster_of_the_last_release_goes_on_once_it_says_so(school):
     for each in school.machines:
         options = (
             f'node_id = "{each.name}"\nlisten = "{each.host}:50051"\ndata_dir = "/var/lib/gaia"\n'
-            f'peer_listen = "{each.host}:50151"\n[peers]\n{peers}'
+            f'peer_listen = "{each.host}:50151"\ninsecure = true\n[peers]\n{peers}'
         )
         each.run(f"cp deploy/systemd/gaia{{,-web}}.service {UNITS}; mkdir /etc/gaia")
         each.run("systemd-sysusers $PWD/deploy/systemd/gaia.sysusers.conf")
         each.run(f"echo {shlex.quote(options)} > /etc/gaia/peer.toml")
-        each.run("printf 'GAIA_%s=true\\n' BOOTSTRAP INSECURE > /run/gaia-first-start.env")
+        each.run("echo GAIA_BOOTSTRAP=true > /run/gaia-first-start.env")
         each.run("systemctl daemon-reload; systemctl start gaia; rm -f /run/gaia-first-start.env")
-    web = f"GAIA_CLUSTER={cluster}\nWEB_OPTIONS=--listen {first.host}:8080"
+    web = f"GAIA_CLUSTER={cluster}\nWEB_OPTIONS=--insecure --listen {first.host}:8080"
     first.run(f"echo {shlex.quote(web)} > /etc/gaia/web.env; systemctl start gaia-web")
     wait = f"{gaia} status --wait 120 --cluster {cluster}"
     first.run(f"{wait}; {gaia} classrooms add 5b --student s-1 --cluster {cluster}")
@@ -337,16 +386,8 @@ def test_an_open_cluster_of_the_last_release_goes_on_once_it_says_so(school):
     status = f"{gaia} call ClusterService/GetStatus --cluster {cluster}"
     school.words["N"] = str(json.loads(first.run(status))["featureLevel"])
     _, replace, _ = blocks("Replace the peers")
-    say_so = (
-        "sed -i '1i insecure = true' /etc/gaia/peer.toml",
-        "[ ! -e /etc/gaia/web.env ] || sed -i 's/^WEB_OPTIONS=/&--insecure /' /etc/gaia/web.env",
-    )
-    school.type(first, [*replace[:-1], f"! {replace[-1]}"])  # without the options
-    for unit in ("gaia", "gaia-web"):
-        first.wait_for(f"systemctl is-failed {unit}; journalctl -u {unit} | grep -e --insecure")
-    school.type(first, [*say_so, "systemctl restart gaia gaia-web", wait])
-    for each in school.machines[1:]:
-        school.type(each, [*say_so, *replace, wait])
+    for each in school.machines:
+        school.type(each, [*GET_PYTHON, *replace, wait])
     for each in school.machines:
         school.type(each, [*blocks("Finish")[0], wait])
     first.wait_for(f"{status} | grep '\"featureLevel\": {FEATURE_LEVEL}'")
