@@ -21,10 +21,10 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
-from tests.containers.downloads import CACHE, PYTHON, WHEELS
+from tests.containers.downloads import CACHE, WHEELS
 from tests.containers.engine import check_machine, open_engine
 from tests.support.pages import ROOT
-from tests.systemd.image import RELEASE, make_repository
+from tests.systemd.image import PYTHON, RELEASE, make_repository
 
 
 def run_beside_engine(command, minutes):

@@ -91,7 +91,7 @@ def images():
     return {each["Image"] for each in host.containers().values()}
 
 
-def test_a_released_cluster_is_upgraded_in_turn_and_its_file_needs_one_option():
+def test_a_released_cluster_is_upgraded_in_turn_and_its_file_still_works():
     prepare, loop = blocks("Upgrade")
     with host.cleaning_up():
         shell(f"git reset --hard {RELEASE}")
@@ -115,7 +115,7 @@ def test_a_released_cluster_is_upgraded_in_turn_and_its_file_needs_one_option():
 
         tasks = host.stored_tasks()
         released = shell(f"git show {RELEASE}:./compose.yaml")
-        (COMPOSE_FOLDER / "compose.yaml").write_text(released.replace("[web,", "[web, --insecure,"))
+        (COMPOSE_FOLDER / "compose.yaml").write_text(released)
         shell("docker compose up --wait")
         assert images() == {built["Id"]}
         assert set(host.containers()) == ALL

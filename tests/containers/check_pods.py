@@ -15,6 +15,7 @@ from tests.containers import host
 from tests.containers.downloads import BASE_IMAGE
 from tests.containers.host import CLONE, blocks, inline, shell
 from tests.containers.pods import MANIFEST, NETWORK, Pod, read_workloads, type_commands
+from tests.support.pages import ROOT
 from tests.systemd.containers import wait_until
 from tests.systemd.image import RELEASE
 
@@ -22,6 +23,8 @@ from tests.systemd.image import RELEASE
 [MAKE_SECRETS, _] = blocks("Kubernetes")
 [MAKE_ACCOUNTS] = blocks("Accounts")
 [WAIT] = re.findall(r"(kubectl exec .*?) &&", blocks("Update")[0])
+OPEN_MANIFEST = f"8096c761:{MANIFEST}"
+"""That of 0.12.0, which the operator of an open cluster still uses."""
 
 
 class Namespace:
@@ -145,7 +148,7 @@ def test_the_pods_start_secure_and_survive_an_update_and_a_restore(tmp_path, mon
 
 def test_the_open_pods_of_the_release_are_updated_and_become_secure(tmp_path, monkeypatch):
     shell(f"git reset --hard {RELEASE}; {BUILD}", CLONE)
-    manifest = (CLONE / MANIFEST).read_text()
+    manifest = shell(f"git show {OPEN_MANIFEST}", ROOT).replace("[web,", "[web, --insecure,")
     released = Namespace(tmp_path, manifest)
     authority, python, tokens = MAKE_SECRETS.partition("python")
     type_commands(python + tokens)
@@ -156,7 +159,7 @@ def test_the_open_pods_of_the_release_are_updated_and_become_secure(tmp_path, mo
     released.backup.run("--rm")
 
     shell(f"git pull; {BUILD}", CLONE)
-    updated = Namespace(tmp_path, manifest.replace("[web,", "[web, --insecure,"))
+    updated = Namespace(tmp_path, manifest)
     with host.writing():
         released.stop_programs()
         updated.start_programs()

@@ -1,16 +1,15 @@
-"""Docker Engine and a stand-in for the base image, both from Debian 13's packages.
+"""Docker Engine and a stand-in for the base image, from Debian 13 and conda-forge's Python.
 
 Debian 12's engine is too old for `start_interval`. The newer programs run there too, except runc.
 """
 
 from tests.support.pages import ROOT
-from tests.systemd.image import bootstrap
+from tests.systemd.image import PYTHON, bootstrap, install_python
 
 CACHE = ROOT / ".cache/containers"
 WHEELS = CACHE / "wheels"
-SUITE, PYTHON = "trixie", "3.13"
-BASE_IMAGE = "python:3.15-slim"
-"""Its stand-in has the older Python of `SUITE`."""
+SUITE = "trixie"
+BASE_IMAGE = f"python:{PYTHON}-slim"
 
 
 def download_engine():
@@ -18,5 +17,9 @@ def download_engine():
 
 
 def download_base():
-    packages = "python3,python3-venv,python-is-python3,passwd,tzdata,netbase,ca-certificates"
-    return bootstrap(CACHE, SUITE, "minbase", packages)
+    packages = "passwd,tzdata,netbase,ca-certificates"
+    return bootstrap(CACHE / PYTHON, SUITE, "minbase", packages, _add_python)
+
+
+def _add_python(root):
+    install_python(root / "opt/python", "--relocate-prefix", "/opt/python")

@@ -107,7 +107,7 @@ def _write_enter(folder, script_pid, variables):
 
 def _import_base(enter, base):
     """The build has no network, so the image's pip reads a folder of wheels."""
-    variables = "ENV PATH=/usr/sbin:/usr/bin PIP_NO_INDEX=1 PIP_FIND_LINKS=/wheels"
+    variables = "ENV PATH=/opt/python/bin:/usr/sbin:/usr/bin PIP_NO_INDEX=1 PIP_FIND_LINKS=/wheels"
     pack = ("tar", "--create", "-C", str(base), ".", "-C", str(WHEELS.parent), WHEELS.name)
     load = ("docker", "import", "--change", variables, "-", BASE_IMAGE)
     run(enter, "bash", "-o", "pipefail", "-c", f"{shlex.join(pack)} | {shlex.join(load)}")

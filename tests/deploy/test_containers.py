@@ -121,6 +121,12 @@ def test_compose_passes_a_pinned_feature_level_to_each_peer():
     assert [services[name]["environment"][pin] for name in ("n1", "n2", "n3")] == ["27"] * 3
 
 
+def test_compose_passes_the_previous_python_to_each_peer():
+    name = "GAIA_PREVIOUS_PYTHON"
+    services = read_compose(**{name: "3.13"})["services"]
+    assert [services[each]["environment"][name] for each in ("n1", "n2", "n3")] == ["3.13"] * 3
+
+
 def test_the_manual_changes_a_running_cluster_one_container_at_a_time():
     manual = (ROOT / "docs/operators/containers.md").read_text()
     sections = manual[manual.index("### Replace a peer") : manual.index("## Kubernetes")]
