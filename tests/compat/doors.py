@@ -83,8 +83,10 @@ JOINER = {"classroom_id": "lab-1", "student_id": "learner-14", "hold_key": HOLD_
 """The hold of the student who joins by a code."""
 STUDENTS_PAGE = (
     "join/**/*.js",
+    "focus.js",
     "root.js",
     "start.js",
+    "taps.js",
     "text.js",
     "vendor/htm.mjs",
     "vendor/preact.mjs",

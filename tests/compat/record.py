@@ -14,8 +14,9 @@
                     answers.json
 
 and what `interface.py`, `skips.py`, `flows.py`, `fallbacks.py`, `waits.py`, `mailboxes.py`,
-`long_flows.py`, `rounds.py`, `open_alerts.py`, `listing.py`, `doors.py` and `machine.py` add. Each
-CA lasts a century. Peers that open a record get the clock of its end, `wall_ms` in its answers.
+`long_flows.py`, `rounds.py`, `dialogs.py`, `people.py`, `quotes.py`, `open_alerts.py`,
+`listing.py`, `doors.py` and `machine.py` add. Each CA lasts a century. Peers that open a record get
+the clock of its end, `wall_ms` in its answers.
 
 A record contains:
 
@@ -31,6 +32,9 @@ A record contains:
 - unread messages, races of waits, callers who follow a type, and students who were listed twice;
 - patched flows, woken flows with and without a fair key, kept losers of races, and paused sets;
 - flows in their second round, with unread messages or woken in a fair line;
+- chats with unread messages, failed and replaced chats, held flows, and closed mailboxes;
+- rosters after a delta, students' tasks and accounts, shared ids, and keys of evicted tasks;
+- refusals that quote a recent character, and the version of the Python that wrote them;
 - a machine set up by `gaia init`, and the release's code.
 
 Older records omit features that their release did not have. No record contains a complete exchange
@@ -53,7 +57,7 @@ To record a release:
 3. Run these commands on Linux, in a checkout of the release with its own .venv, and commit the new
    files:
 
-    python -m tests.compat.record 0.12.0    # the version; takes some minutes, and writes about 3 MB
+    python -m tests.compat.record 0.13.0    # the version; takes some minutes, and writes about 3 MB
     make proto-image                        # the contracts that `buf breaking` compares with
 
 4. Add the hashes of changed systemd units to `RELEASED_UNITS` in gaia_grpc/cli/init/adoption.py.
@@ -84,12 +88,15 @@ from gaia_grpc.client import Client
 from gaia_grpc.testing import Cluster, JetStreamCluster, free_ports, peer_environment
 from gaia_grpc.testing.nats_servers import NatsServers
 from tests.compat import (
+    dialogs,
     fallbacks,
     flows,
     listing,
     long_flows,
     mailboxes,
     open_alerts,
+    people,
+    quotes,
     rounds,
     waits,
 )
@@ -100,7 +107,7 @@ from tests.compat.machine import record_machine
 from tests.compat.monitoring import MetricsPages
 from tests.compat.releases import HERE, PEERS, Stored, lasting_certificates, shifted_clock
 from tests.compat.skips import DAY_MS, FIRST_DAY, skip_around
-from tests.compat.workload import LESSON_START_MS, Workload
+from tests.compat.workload import LESSON_START_MS, SETTINGS, Workload
 from tests.compat.workload_devices import Devices
 from tests.compat.workload_homework import Homework
 from tests.compat.workload_queue import Queue
@@ -158,6 +165,9 @@ def record(folder: Path) -> None:
         "mailboxes": fill_mailboxes,
         "long_flows": fill_long_flows,
         "rounds": fill_rounds,
+        "dialogs": fill_dialogs,
+        "people": fill_people,
+        "quotes": fill_quotes,
         "alerts": fill_alerts,
         "listing": fill_listing,
     }
@@ -380,6 +390,51 @@ def fill_rounds(kept: Path) -> dict[str, Any]:
             }
         keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
         return answers | {"finished": chats.finish()}
+
+
+def fill_dialogs(kept: Path) -> dict[str, Any]:
+    """Stores a secure peer with chats and held flows, and its backup; returns the answers."""
+    with secure_peer(kept) as cluster:
+        chats = dialogs.Dialogs(cluster, kept / "files")
+        with Peer(cluster.address("n1"), cluster.credentials) as peer:
+            answers = {
+                "paid_calls": chats.leave_waiting(peer),
+                "ids": chats.ids,
+                "observed": chats.observe(),
+                "outputs": secure_outputs(cluster, chats.commands()),
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        keep_directory_and_backup(cluster, kept, "sealed.backup", *write_passphrase(kept))
+        return answers | {"finished": chats.finish()}
+
+
+def fill_people(kept: Path) -> dict[str, Any]:
+    """Stores a peer with imported rosters, and its backup; returns the answers."""
+    with Cluster(1, environment=KEEP_LOGS) as cluster:
+        with Peer(cluster.address("n1")) as peer:
+            people.leave_people(cluster.address("n1"), peer)
+            answers = summary(cluster, people.read_people(peer))
+        keep_directory_and_backup(cluster, kept, "people.backup")
+    return answers
+
+
+def fill_quotes(kept: Path) -> dict[str, Any]:
+    """Stores three peers whose refusals have quoted a recent character; returns the answers."""
+    with Cluster(len(PEERS)) as cluster:
+        with Peer(cluster.address(cluster.leader())) as peer:
+            peer.set(SETTINGS)
+            messages = [quotes.reuse_key(peer, 1)]
+            cluster.wait_applied_equal()
+            take_snapshots(cluster, PEERS)
+            messages.append(quotes.reuse_key(peer, 2))
+            answers = {
+                "python": f"{sys.version_info.major}.{sys.version_info.minor}",
+                "messages": messages,
+                **summary(cluster, flows.read_tasks(peer)),
+            }
+        take_snapshots(cluster, [cluster.follower()])  # its stop takes none of so short a log
+        keep_directories(cluster, kept)
+    return answers
 
 
 def fill_alerts(kept: Path) -> dict[str, Any]:

@@ -54,7 +54,7 @@ def test_the_newest_record_has_commands_of_every_role(tmp_path):
 def test_the_newest_record_has_every_kind_of_command(tmp_path):
     found = {
         command.WhichOneof("body")
-        for name in ("stored", "secure", "skips", "rounds")
+        for name in ("stored", "secure", "skips", "rounds", "dialogs")
         for command in applied_again(Stored.unpack(NEWEST, f"{name}.tar.xz", tmp_path / name))
     }
     level = level_of(read_json(HERE / NEWEST / "answers.json"))
@@ -72,6 +72,8 @@ def test_the_newest_record_has_every_kind_of_command(tmp_path):
         ("mailboxes", {"put_principal", "add_wait", "send_signal", "write_output"}),
         ("long_flows", {"add_wait", "send_signal", "write_output", "fail_task"}),
         ("rounds", {"continue_as_new", "send_signal", "write_output"}),
+        ("dialogs", {"ask", "continue_as_new", "release_task", "fail_task"}),
+        ("people", {"import_classrooms", "delete_student_data", "publish_metrics"}),
         ("alerts", {"put_classroom", "publish_metrics"}),
         ("listing", {"put_classroom", "publish_metrics", "resolve_alert"}),
     ],

@@ -187,7 +187,8 @@ class Workload:
         self.ask("SchoolService/CloseSchool", school_id=gone, to_cell_id="south")
         room, student = {"classroom_id": f"5b {school}"}, f"zoë@{school}.example"
         roster = {"teacher_ids": ["teacher-3"], "student_ids": [f"leaver@{school}.example"]}
-        self._peer.ask("ClassroomService/PutClassroom", room | roster, school=school)
+        shared = {"same_people": True}  # the schools of all runs have this teacher
+        self._peer.ask("ClassroomService/PutClassroom", room | roster | shared, school=school)
         change = {"add_student_ids": [student], "remove_student_ids": roster["student_ids"]}
         self._peer.ask("ClassroomService/ChangeClassroom", room | change, school=school)
         self.publish(9, 1, {"help": [1.0]}, student_id=student, **room)

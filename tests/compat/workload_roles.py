@@ -246,6 +246,9 @@ class Roles:
             "TaskService/SendSignal",
             signal | {"signal": "", "mailbox": "inbox", "message_id": "1"},
         )
+        question = {"mailbox": "inbox", "message_id": "2", "value": signal["value"]}
+        yield "TaskService/Ask", {"task_id": released["task_id"], **question}
+        yield "TaskService/GetFlowState", {"task_type": kind, "idempotency_key": "chat"}
         yield "TaskService/EnqueueTask", {"task_type": kind}
         yield "TaskService/ReleaseTask", released
         yield "TaskService/CancelTask", {"task_id": released["task_id"]}

@@ -32,6 +32,8 @@ RELEASED_UNITS: Final = {
     "ef977a4a15919d33ee2194122bfccdc8ebab2ed75197f46aab4afd71023e0297",
     # 0.9.0
     "f2a39f6bd28abf79b1c4e6193d666c12ef050bad39843ea504b3142a65d464cb",
+    # 0.13.0
+    "a7485718d9fa0621bec4eae80ed088104717d6d7029d4068a17b2d9eb6c5e835",
 }
 """The hashes of the units in deploy/systemd."""
 RELEASED_COMMENTS: Final = (

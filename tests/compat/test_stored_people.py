@@ -1,0 +1,76 @@
+"""A release's rosters are whole and take further imports, and its tasks keep their students."""
+
+import pytest
+
+from gaia_grpc.testing import Cluster
+from tests.compat.calls import Peer
+from tests.compat.flows import RUNS
+from tests.compat.people import enqueuing_evicted, import_files, publish_as, roster, sharing
+from tests.compat.releases import (
+    Stored,
+    UpgradedCluster,
+    oldest_and_newest_in_ci,
+    releases_with,
+    wait_for_level_of_today,
+)
+
+pytestmark = pytest.mark.e2e
+
+
+@pytest.fixture(scope="module", params=oldest_and_newest_in_ci(releases_with("people.tar.xz")))
+def stored(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Stored:
+    return Stored.unpack(request.param, "people.tar.xz", tmp_path_factory.mktemp("people"))
+
+
+def assert_a_further_delta_finds_the_enrollments(address: str, peer: Peer, run: int) -> None:
+    """Ana loses her last enrollment, and Ben one of two. Cem's moves to another class."""
+    assert roster(peer, run) == {"5b": "kim | ana ben", "6a": "lee | cem eva"}
+    rows = "e3-#,5b-#,ana-#,student,tobedeleted e4-#,5b-#,ben-#,student,tobedeleted"
+    import_files(address, run, "--delta", enrollments=f"{rows} e7-#,5b-#,cem-#,student,active")
+    assert roster(peer, run) == {"5b": "kim | ben cem", "6a": "lee | eva"}
+
+
+def assert_accounts_stay_apart(peer: Peer, run: int) -> None:
+    """If the first account were forgotten, the second would now take its name."""
+    publish_as(peer, run, "elm", "later")
+    counts = [
+        peer.ask("MetricsService/GetAggregate", {"student_id": each, "app_name": "math"})
+        for each in (f"fay-{run}", f"elm.example:fay-{run}")
+    ]
+    assert [each["aggregate"]["accepted_total"] for each in counts] == [1, 2]
+
+
+def assert_people_continue(cluster: Cluster) -> None:
+    with Peer(address := cluster.address("n1")) as peer:
+        for run in RUNS:
+            assert_a_further_delta_finds_the_enrollments(address, peer, run)
+            assert_accounts_stay_apart(peer, run)
+            repeated = peer.ask(*enqueuing_evicted(run))
+            assert repeated["task"]["state"] == "TASK_STATE_COMPLETED"
+            # The schools have confirmed that id, so it needs no second confirmation.
+            peer.ask("ClassroomService/PutClassroom", sharing(run), school=f"elm-{run}")
+            for name, count in (("dia", 0), ("ben", 1)):
+                gone = peer.ask(
+                    "ClassroomService/DeleteStudentData", {"student_id": f"{name}-{run}"}
+                )
+                assert (gone["removed_tasks"], gone["removed_schedules"]) == (count, count)
+
+
+def test_responses_are_unchanged_and_imports_continue_at_the_floor(stored: Stored) -> None:
+    with UpgradedCluster(stored, environment=stored.held) as cluster:
+        stored.assert_same_state(cluster)
+        assert stored.changes(cluster, "n1") == []
+        assert_people_continue(cluster)
+
+
+def test_imports_continue_at_the_level_of_today(stored: Stored) -> None:
+    with UpgradedCluster(stored, environment=stored.clock) as cluster:
+        wait_for_level_of_today(cluster)
+        assert stored.losses(cluster, "n1") == []
+        assert_people_continue(cluster)
+
+
+def test_imports_continue_after_a_restore(stored: Stored) -> None:
+    with Cluster(1, backup=stored.folder / "people.backup", environment=stored.clock) as cluster:
+        wait_for_level_of_today(cluster)
+        assert_people_continue(cluster)
