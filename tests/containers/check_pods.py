@@ -119,8 +119,9 @@ def assert_only_people_with_tokens_get_in(pods):
     url = f"https://{pods.web.address()}:8443/api/gaia.classroom.v1.ClassroomService/GetClassroom"
     headers = {"Content-Type": "application/json"}
     unchecked = ssl._create_unverified_context()
-    with pytest.raises(OSError, match="401"):
+    with pytest.raises(OSError, match="401") as refusal:
         urlopen(Request(url, b'{"classroomId": "5b"}', headers), context=unchecked)
+    refusal.value.close()
     headers["Authorization"] = f"Bearer {link.strip().partition('#')[2]}"
     with urlopen(Request(url, b'{"classroomId": "5b"}', headers), context=unchecked) as response:
         assert b"s-1" in response.read()

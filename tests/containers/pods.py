@@ -9,6 +9,7 @@ import shlex
 import ssl
 import subprocess
 from pathlib import Path
+from urllib.error import HTTPError
 from urllib.request import urlopen
 
 import grpc
@@ -139,5 +140,9 @@ class Pod:
         port, path = ports[probe["httpGet"]["port"]], probe["httpGet"]["path"]
         url = f"{probe['httpGet'].get('scheme', 'HTTP')}://{self.address()}:{port}{path}"
         unchecked = ssl._create_unverified_context()  # like the kubelet
-        with urlopen(url, timeout=timeout_s, context=unchecked) as response:
+        try:
+            response = urlopen(url, timeout=timeout_s, context=unchecked)
+        except HTTPError as refusal:
+            response = refusal
+        with response:
             return response.status == 200
