@@ -19,13 +19,6 @@ from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.clock import Clock, SteadyClock
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.counters import MetricsCounters
-from gaia_grpc.client.presets import (
-    ComprehensionApp,
-    MathApp,
-    PianoApp,
-    ReadingApp,
-    TypingApp,
-)
 from gaia_grpc.client.process.loop_end import LoopEnd
 from gaia_grpc.client.publisher import MetricsPublisher
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
@@ -33,6 +26,13 @@ from gaia_grpc.client.source import Source
 from gaia_grpc.client.spool import SPOOL_BYTES, Spool
 from gaia_grpc.client.streams import silence_after, watch
 from gaia_grpc.common.ids import check_plain_ids, check_school_id
+lazy from gaia_grpc.client.presets import (
+    ComprehensionApp,
+    MathApp,
+    PianoApp,
+    ReadingApp,
+    TypingApp,
+)
 
 
 class BufferOptions(TypedDict, total=False):

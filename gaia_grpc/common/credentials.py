@@ -8,12 +8,12 @@ The token is sent only over TLS, to a peer that has a certificate of this CA.
 import contextlib
 import json
 import os
-import secrets
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
+lazy import secrets
 
 lazy import grpc
 

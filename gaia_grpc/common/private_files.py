@@ -1,8 +1,8 @@
 """Files that only their owner may read: keys and tokens."""
 
 import os
-import secrets
 from pathlib import Path
+lazy import secrets
 
 from gaia_grpc.common.syncing import sync_file, sync_folder
 

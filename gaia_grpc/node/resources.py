@@ -4,9 +4,9 @@ import asyncio
 import os
 import resource
 import shutil
-import statistics
 from collections.abc import Collection
 from pathlib import Path
+lazy import statistics
 
 import structlog
 

@@ -9,7 +9,6 @@ from gaia_grpc.http2.choice import NGHTTP2, create_nghttp2_server
 from gaia_grpc.node.driver import NodeDriver
 from gaia_grpc.raft.patience import MAX_BACKOFF
 from gaia_grpc.raft.types import NodeId
-from gaia_grpc.services.access.recovery import RecoveryService
 from gaia_grpc.services.client_port import HEALTH_NAME
 from gaia_grpc.services.port.binding import bind
 from gaia_grpc.services.port.calls import Calls
@@ -20,6 +19,7 @@ from gaia_grpc.services.port.leader_hint import LeaderHint
 from gaia_grpc.services.port.reflection import add_reflection
 from gaia_grpc.transport.grpc_transport import GrpcTransport
 from gaia_grpc.transport.options import TransportOptions, server_arguments
+lazy from gaia_grpc.services.access.recovery import RecoveryService
 lazy from gaia_grpc.tls.ports import PeerCredentials
 
 PEER_PORT_GRACE_S = 0.2

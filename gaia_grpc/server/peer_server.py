@@ -29,7 +29,6 @@ from gaia_grpc.node.clock import Clock
 from gaia_grpc.node.members.founding import check_first_start
 from gaia_grpc.server.embedded import host_embedded
 from gaia_grpc.server.hosted import Hosted, HostedLog
-from gaia_grpc.server.streamed import host_streamed
 from gaia_grpc.services.client_port import ClientPort, ClientSecurity
 from gaia_grpc.services.port.security import (
     keep_start,
@@ -38,6 +37,7 @@ from gaia_grpc.services.port.security import (
     take_part,
 )
 from gaia_grpc.state.base.settings import Settings, check_digits
+lazy from gaia_grpc.server.streamed import host_streamed
 lazy from gaia_grpc.services.monitoring.page import make_page
 lazy from gaia_grpc.tls.ports import PeerCredentials
 

@@ -18,9 +18,9 @@ from datetime import UTC, datetime, tzinfo
 from itertools import count, islice
 from zoneinfo import ZoneInfo
 
-from cronsim import CronSim, CronSimError
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
+lazy from cronsim import CronSim, CronSimError
 
 from gaia_grpc.common.cron_fields import FIELDS, step_error
 from gaia_grpc.errors import FieldViolation

@@ -1,8 +1,8 @@
 """Tokens and money of calls to a model."""
 
 from dataclasses import dataclass
-from decimal import ROUND_CEILING, Decimal
 from numbers import Integral, Real
+lazy from decimal import ROUND_CEILING, Decimal
 
 from gaia.common.v1 import common_pb2
 

@@ -9,8 +9,8 @@ a file beside each stub.
 
 from collections.abc import Iterable
 from functools import cache
-from importlib import resources
 from typing import Any
+lazy from importlib import resources
 
 import grpc
 from google.protobuf import descriptor_pb2

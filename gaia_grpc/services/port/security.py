@@ -21,8 +21,8 @@ from gaia_grpc.config import PeerConfig
 from gaia_grpc.config.saved import FILE_NAME, save_options
 from gaia_grpc.errors import ConfigError, StartupError, UnavailableError
 from gaia_grpc.node.api import ReadConsistency, ReplicatedLog
-from gaia_grpc.services.access.certificates import report_certificates
 from gaia_grpc.services.access.first_operator import appoint_first_operator, is_secure
+lazy from gaia_grpc.services.access.certificates import report_certificates
 lazy from gaia_grpc.tls.folder import TlsFolder, create
 lazy from gaia_grpc.tls.join_token import JoinToken
 lazy from gaia_grpc.tls.joining import become_member

@@ -11,7 +11,7 @@ from gaia.school.v1 import school_pb2, school_pb2_grpc
 
 from gaia_grpc.common.channels import CONNECT_OPTIONS
 from gaia_grpc.errors import GaiaError, IdentityRefusedError
-from gaia_grpc.files.cells import CellEntry
+lazy from gaia_grpc.files.cells import CellEntry
 
 PAGE: Final = 1_000
 ANSWER_TIMEOUT_S: Final = 5.0

@@ -18,12 +18,12 @@ from gaia_grpc.common import cycles
 from gaia_grpc.common.file_state import signature
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import AlreadyExistsError, ConfigError, GaiaError
-from gaia_grpc.files.cells import CellEntry, read_cells
 from gaia_grpc.node.api import ReadConsistency, ReplicatedLog
 from gaia_grpc.services.access.caller import SCHOOL
 from gaia_grpc.services.ingress import WRONG_CELL, read
 from gaia_grpc.services.port.error_table import MAX_TEXT_SIZE_BYTES
 from gaia_grpc.services.schools.cell import Cell, Page, RemotePeers
+lazy from gaia_grpc.files.cells import CellEntry, read_cells
 
 ASK_EVERY_S = 10.0
 LOOK_EVERY_S = 2.0

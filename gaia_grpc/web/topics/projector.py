@@ -23,9 +23,9 @@ from ipaddress import ip_address
 from typing import Any, ClassVar, NamedTuple
 from urllib.parse import urlsplit
 
-import segno
 from gaia.answer.v1 import answer_pb2
 from gaia.join.v1 import join_pb2
+lazy import segno
 
 from gaia_grpc.client import Client
 from gaia_grpc.client.calls.answer_changes import Changes
