@@ -2,7 +2,6 @@
 
 import sys
 from collections.abc import Sequence
-from functools import partial
 from operator import attrgetter
 from typing import Annotated
 
@@ -48,7 +47,6 @@ from gaia_grpc.cli.task_view import (
     usage_text,
 )
 from gaia_grpc.cli.workers.check import check_tasks
-from gaia_grpc.client._tasks._listing import check_options_applied
 from gaia_grpc.client.task_results import result_of
 from gaia_grpc.common.task_parts import MAX_CHILDREN, WAIT_TYPE
 from gaia_grpc.errors import ConfigError
@@ -106,7 +104,6 @@ def list_tasks(
         newest_first=newest_first,
         after_task_id=after,
     )
-    check = partial(check_options_applied, request)
     has_hidden = False
 
     def hide_wait(task: task_pb2.Task) -> bool:
@@ -115,9 +112,7 @@ def list_tasks(
         return is_wait
 
     hide = None if waits or task_type or key else hide_wait
-    found = ask_all(
-        cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit, check, hide
-    )
+    found = ask_all(cluster, lambda peer: peer.tasks.ListTasks, request, "tasks", limit, hide)
     if json_output:
         print_json(found)
     else:
@@ -292,23 +287,13 @@ def enqueue_task(
         account=account,
         student_id=task_options.student_id_of(student),
     )
-    if ensure:
-        _check_ensure(cluster, task_type, key)
+    if ensure and not key:
+        raise ConfigError("--ensure needs --key")
     answer = ask(cluster, lambda peer: peer.tasks.EnqueueTask, request)
     if json_output:
         print_json(answer)
     else:
         print(f"{answer.task.task_id} {'existed already' if answer.existing else 'enqueued'}")
-
-
-def _check_ensure(cluster: str, task_type: str, key: str) -> None:
-    """A peer of 0.12.0 refuses this read, but would ignore the field `ensure`."""
-    if not key:
-        raise ConfigError("--ensure needs --key")
-    read = task_pb2.GetFlowStateRequest(
-        task_type=task_type, idempotency_key=key, without_payload=True
-    )
-    ask(cluster, lambda peer: peer.tasks.GetFlowState, read)
 
 
 @app.command("cancel")

@@ -54,19 +54,12 @@ def test_a_deletion_without_snapshots_does_not_claim_that_the_disks_are_clean(ru
 
 @pytest.mark.parametrize(
     ("option", "is_shared", "warns"),
-    [
-        ("", True, True),
-        ("", False, False),
-        ("--same-people", True, False),
-        ("--school oak", True, False),
-    ],
+    [("--school oak", True, True), ("--school oak", False, False), ("--same-people", True, False)],
 )
-def test_a_shared_id_is_named_unless_the_user_has_said_whom_it_means(run, option, is_shared, warns):
+def test_a_school_is_told_that_another_one_has_the_id(run, option, is_shared, warns):
     deleted = run(f"{FORGET} {option}", DeleteStudentData={"id_is_shared": is_shared})[2]
-    assert ("all have lost the data" in deleted) == warns
     notes = run(f"{EXPORT} {option}", ExportStudentData=exported(id_is_shared=is_shared))[2]
-    assert ("--school exports one" in notes) == warns
-    assert ("another school has a student ana" in notes) == ("--school" in option)
+    assert ["another school has a student ana" in each for each in (deleted, notes)] == [warns] * 2
 
 
 @pytest.mark.parametrize("records", [IN_5B, {}])

@@ -9,8 +9,8 @@ import pytest
 
 from gaia_grpc.app import App, Mailbox
 from gaia_grpc.cli.main import main
-from gaia_grpc.client import Client, Worker, current_job, new_task, task_filter
-from gaia_grpc.errors import FailedPreconditionError, NotFoundError
+from gaia_grpc.client import Client, Worker, current_job, new_task
+from gaia_grpc.errors import NotFoundError
 from gaia_grpc.testing import Cluster
 
 PATIENCE_S = 120
@@ -86,19 +86,3 @@ async def test_the_commands_cover_her_tasks_and_name_what_they_can_not(run, monk
         assert declared.split()[-3:] == ["30d", "Bounced", "none"]
         for command in ("forget-student ben --yes", "export-student ben"):
             assert "name no student" not in (await run(f"classrooms {command}")).err
-
-
-async def test_a_student_is_refused_while_an_older_peer_could_drop_it(run, monkeypatch):
-    pinned = Cluster(1, environment={"GAIA_CONSENSUS_MAX_FEATURE_LEVEL": "32"})
-    async with pinned as cluster, Client.connect(cluster.addresses) as client:
-        monkeypatch.setenv("GAIA_CLUSTER", cluster.addresses[0])
-        tasks, named = client.tasks, new_task("essay", student_id="ana")
-        await tasks.enqueue("essay")
-        calls = [tasks.enqueue("essay", student_id="ana") for _ in range(3)]  # they share a batch
-        calls += [tasks.enqueue_batch([named]), client.schedules.put("n", named, every=60)]
-        calls += [tasks.cancel_all(task_filter(task_type="essay", student_id="ana"))]
-        for error in await asyncio.gather(*calls, return_exceptions=True):
-            assert isinstance(error, FailedPreconditionError)
-            assert error.instance_reason == "FEATURE_LEVEL"
-        assert (await tasks.stats()).pending == 1
-        assert "types: essay." in (await run("classrooms forget-student ana --yes", 3)).err

@@ -16,7 +16,7 @@ from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client, Retry, Usage, Worker, new_task, task_filter
-from gaia_grpc.errors import GaiaError, InvalidArgumentError, UnimplementedError
+from gaia_grpc.errors import GaiaError, InvalidArgumentError
 from tests.client.fake_peer import refuse
 from tests.client.test_buffer import Store
 from tests.client.worker_queue import Queue
@@ -161,23 +161,6 @@ def test_a_filter_has_each_value_and_refuses_an_empty_one_that_would_widen_it(na
     assert task_filter(**{name: value}) == task_pb2.TaskFilter(**{name: value})
     with pytest.raises(ValueError, match="empty"):
         task_filter(**{name: type(value)()})
-
-
-async def test_a_peer_that_ignores_the_student_gets_no_bulk_action_for_one(peers, connect):
-    async def list_tasks(request, context):
-        return page
-
-    page = task_pb2.ListTasksResponse(options_applied=True)
-    peers[0].answers["ListTasks"] = list_tasks
-    tasks = (await connect(peers[0])).tasks
-    with pytest.raises(UnimplementedError, match="too old"):
-        await tasks.delete_all(task_filter(student_id="ana"))
-    with pytest.raises(UnimplementedError, match="too old"):
-        await anext(tasks.list(student_id="ana"))
-    page = task_pb2.ListTasksResponse(filters_applied=True)
-    assert [each async for each in tasks.list(student_id="ana")] == []
-    with pytest.raises(UnimplementedError, match="too old"):
-        await anext(tasks.list(newest_first=True))
 
 
 async def test_a_response_has_the_id_of_its_task_or_session(peers, connect):

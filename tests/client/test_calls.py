@@ -2,7 +2,6 @@
 
 import asyncio
 import time
-from unittest.mock import AsyncMock, Mock
 
 import grpc
 import pytest
@@ -11,7 +10,6 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.client import Client
 from gaia_grpc.client.retry import MAX_REDIRECTS, Attempts, Next
 from gaia_grpc.client.rpc_errors import UNREACHABLE
-from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import (
     AlreadyExistsError,
     FailedPreconditionError,
@@ -529,11 +527,3 @@ async def test_a_client_refuses_a_call_from_another_event_loop(peers, connect):
     client = await connect(peers[0])
     with pytest.raises(FailedPreconditionError, match="connect on each loop"):
         await asyncio.to_thread(asyncio.run, client.tasks.get("t1", timeout=1))
-
-
-async def test_only_a_wait_that_closes_its_mailbox_needs_a_peer_that_knows_close():
-    connection = Mock(call=AsyncMock(return_value=task_pb2.AddWaitResponse()))
-    tasks, flow = TasksApi(connection), task_pb2.Task(task_id="t1")
-    await tasks.add_wait(flow, 1, mailbox="inbox")
-    with pytest.raises(FailedPreconditionError, match="close works once every peer is upgraded"):
-        await tasks.add_wait(flow, 1, mailbox="inbox", close=True)

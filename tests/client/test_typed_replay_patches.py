@@ -88,8 +88,6 @@ async def test_a_replayed_step_does_not_take_the_place_of_the_first_outcome_afte
 )
 @in_virtual_time
 async def test_a_patch_is_stored_only_once_its_step_has_returned(end, is_stored):
-    """A worker of 0.12.0 would keep it, even as its own code passes this place."""
-
     async def body():
         await step("draft", int)
         await patched("p")

@@ -5,9 +5,7 @@ from gaia.command.v1.command_pb2 import Command
 from gaia.metrics.v1 import metrics_pb2
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.errors import FailedPreconditionError
 from gaia_grpc.services.metrics.refused_batches import WRONG_CELL, call_refusal
-from gaia_grpc.services.new_fields import refuse_new_fields
 from tests.support.served_peer import TIMEOUT_S, serve_peer
 
 BOTH_ORDERS = pytest.mark.parametrize("step", [1, -1])
@@ -29,16 +27,6 @@ async def test_a_forwarded_batch_may_be_repeated_also_if_a_task_has_no_key(keys,
         await peer.tasks.BatchEnqueueTasks(request, timeout=TIMEOUT_S)
         listed = await peer.tasks.ListTasks(task_pb2.ListTasksRequest(), timeout=TIMEOUT_S)
     assert len(listed.tasks) == 2
-
-
-@BOTH_ORDERS
-@pytest.mark.parametrize(
-    "kind", [task_pb2.BatchEnqueueTasksRequest, task_pb2.EnqueueChildTasksRequest]
-)
-def test_one_task_with_a_student_makes_its_batch_wait_for_the_level(kind, step):
-    refuse_new_fields(kind(tasks=[{}, {}]))
-    with pytest.raises(FailedPreconditionError, match="student_id"):
-        refuse_new_fields(kind(tasks=[{"student_id": "ana"}, {}][::step]))
 
 
 @BOTH_ORDERS

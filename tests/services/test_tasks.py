@@ -15,7 +15,7 @@ from gaia_grpc.node.api import ReadConsistency
 from gaia_grpc.services import waits
 from gaia_grpc.services.port.deadlines import milliseconds
 from gaia_grpc.services.task_specs import content_digest, task_spec
-from gaia_grpc.state.base.commands import STUDENT_TASKS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.support.served_peer import TIMEOUT_S, Serve, ServedPeer, eventually, failure_of
 
 WAIT = Duration(seconds=60)
@@ -465,10 +465,9 @@ async def test_a_renewal_without_a_checkpoint_keeps_nothing(peer: ServedPeer) ->
 
 
 @pytest.mark.twin_only
-async def test_a_field_that_an_older_peer_would_drop_is_refused_until_the_upgrade_ends(peer):
-    request = task_pb2.EnqueueTaskRequest(task_type="essay", student_id="ana")
-    peer.node.set_status(feature_level=STUDENT_TASKS_LEVEL - 1)
-    failure = await failure_of(peer.tasks.EnqueueTask(request, timeout=TIMEOUT_S))
-    assert (failure.reason, peer.node.commands) == ("FEATURE_LEVEL", [])
-    peer.node.set_status(feature_level=STUDENT_TASKS_LEVEL)
-    assert (await peer.tasks.EnqueueTask(request, timeout=TIMEOUT_S)).task.student_id == "ana"
+async def test_a_handler_learns_that_the_cluster_has_reached_a_level(peer: ServedPeer) -> None:
+    ingress = peer.port.services._ingress
+    peer.node.set_status(feature_level=FEATURE_LEVEL - 1)
+    assert not ingress.has_level(FEATURE_LEVEL)
+    peer.node.set_status(feature_level=FEATURE_LEVEL)
+    assert ingress.has_level(FEATURE_LEVEL)

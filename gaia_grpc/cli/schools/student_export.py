@@ -80,8 +80,6 @@ def export_student(
         print_note(f"the cluster has no records of {student}; ids are case-sensitive")
     if school_id and data.id_is_shared and not (hint and is_empty):
         print_note(f"warning: {_shared_text(student, is_in_other_roster)}")
-    elif data.id_is_shared and not (school_id or same_people):  # as during an upgrade
-        print_note(f"warning: several schools have a student {student}; --school exports one")
     note_uncertain(data.uncertain_tasks, student, "not exported")
     for text in (former := check_former_cells(cluster, student, cells)):
         print_note(f"not exported: {text}")

@@ -4,7 +4,6 @@ _bulk.py           cancels, requeues and deletes tasks by a filter
 _schedules.py      schedules
 _dialogs.py        finds the flow of a key, asks it, and reads its state
 _headers.py        the headers of a task, with the OpenTelemetry context
-_listing.py        notices a peer that ignores the options of a list
 _output_order.py   repeats the output of concurrent steps in its first order
 _output_reader.py  reads the output of a task
 _output_writer.py  batches and sends what a handler writes

@@ -4,7 +4,6 @@ from collections.abc import Callable
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client._tasks._listing import check_student_filter
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, names_bad_arguments
 from gaia_grpc.client.calls._text import clean_name
 from gaia_grpc.client.connection import Connection
@@ -55,8 +54,6 @@ async def update_all(
 ) -> task_pb2.BulkUpdateTasksResponse:
     """Makes all steps of a bulk action; returns their sums. `on_step` gets each response."""
     count = skipped = dependents = skipped_children = 0
-    if request.filter.student_id and not request.page_token:
-        await check_student_filter(connection, request.filter.student_id)
     while True:
         request.request_id = ""
         step: task_pb2.BulkUpdateTasksResponse = await connection.call(

@@ -19,7 +19,7 @@ class StoredOutput:
     """The part of a replayed step's output that this run has not written yet."""
 
     def __init__(self, data: bytes, spans: Sequence[int]) -> None:
-        """`spans` are those of `StepEffects`. Journals up to 0.12.0 have none."""
+        """`spans` are those of `StepEffects`. A stored journal may have none."""
         self.steps_around = open_effects.get()
         self.parts: deque[tuple[int, bytes]] = deque() if spans else deque([(-1, data)])
         offset = start = 0

@@ -5,8 +5,6 @@ from collections import OrderedDict
 
 from gaia_grpc.client.jobs import _Suspend
 
-DELAY_S = 5.0
-"""Applies only while an upgrade keeps the cluster below feature level 33."""
 REPEAT_S = 60.0
 
 
@@ -14,7 +12,7 @@ class Hold(_Suspend):
     """Releases the task without counting an attempt; see `ReleaseTaskRequest.hold_reason`."""
 
     def __init__(self, reason: str) -> None:
-        super().__init__(DELAY_S)
+        super().__init__()
         self.reason = reason
 
     def __str__(self) -> str:

@@ -1,6 +1,6 @@
 """All items of a list call, however many pages they fill."""
 
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator
 from typing import Any
 
 from google.protobuf.message import Message
@@ -13,12 +13,10 @@ async def pages[Request: Message](
     method: UnaryMethod[Request, Any],
     request: Request,
     field: str,
-    check: Callable[[Any], None] = lambda page: None,
 ) -> AsyncIterator[Any]:
     """Yields the items of `field` of every page; fetches a page when the one before is used up."""
     while True:
         page = await connection.call(method, request)
-        check(page)
         for item in getattr(page, field):
             yield item
         if not page.next_page_token:

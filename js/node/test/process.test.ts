@@ -194,18 +194,13 @@ describe("the package", { concurrency: true }, () => {
     }
   });
 
-  it("finds the best match of a key, and trusts no peer that ignores that", async (test) => {
-    let isUpgraded = true;
-    const listTasks = ({ bestMatch }: ListTasksRequest) => {
-      const bestMatchApplied = bestMatch && isUpgraded;
-      const tasks = [{ taskId: bestMatchApplied ? "own" : "of another school" }];
-      return { tasks, optionsApplied: true, bestMatchApplied };
-    };
+  it("finds the best match of a key", async (test) => {
+    const listTasks = ({ bestMatch }: ListTasksRequest) => ({
+      tasks: [{ taskId: bestMatch ? "own" : "of another school" }],
+    });
     const cluster = await startFake(test, (router) => router.service(TaskService, { listTasks }));
     const client = connect({ cluster });
     assert.equal((await client.find("grade", "ben"))?.id, "own");
-    isUpgraded = false;
-    await assert.rejects(client.find("grade", "ben"), { reason: "FEATURE_LEVEL" });
   });
 
   it("takes a signal that is no EventTarget of Node, as in jsdom", async () => {

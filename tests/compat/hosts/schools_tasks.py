@@ -24,8 +24,8 @@ DATABASE = {
     "PORT": os.environ["DATABASE_PORT"],
     "CONN_MAX_AGE": int(os.environ["CONN_MAX_AGE"]),
 }
-if os.environ["POOL"]:  # the manual of 0.12.0 advised both
-    DATABASE |= {"OPTIONS": {"pool": {"min_size": 1, "max_size": 4}}, "GAIA_CLOSE_AFTER_CALL": True}
+if os.environ["POOL"]:
+    DATABASE |= {"OPTIONS": {"pool": {"min_size": 1, "max_size": 4}}}
 settings.configure(DATABASES={"default": DATABASE})
 django.setup()
 app = App()

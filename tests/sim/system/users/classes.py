@@ -50,8 +50,6 @@ async def failing_student(user):
     """Her errors are low among right answers, high in a row, and new trouble after a dismissal."""
     name, client, alerts = user.name, user.client, user.client.alerts
 
-    if user.world.plan.first_level:
-        return  # the cluster may still have the rule of an older level
     sequences = count(1)
 
     async def answer(marks):

@@ -75,8 +75,6 @@ async def _repeat_requests(user):
 
 @scenario
 async def tasks_of_a_student(user):
-    if user.world.plan.first_level:
-        return  # the cluster refuses a student_id until every peer is upgraded
     name, client = user.name, user.client
     tasks, classmate = client.tasks, f"{name}-b"
     flow = (await tasks.enqueue(name, b"her text", student_id=name)).task
