@@ -6,6 +6,7 @@ The cases come from the signatures, so a new method is covered too.
 import asyncio
 import contextlib
 import inspect
+from annotationlib import Format
 from collections import defaultdict
 from datetime import timedelta
 
@@ -39,7 +40,7 @@ def parameters(client, *kinds):
     for api in APIS:
         for name, _ in inspect.getmembers(type(getattr(client, api)), inspect.isfunction):
             method = getattr(getattr(client, api), name)
-            found = inspect.signature(method).parameters.values()
+            found = inspect.signature(method, annotation_format=Format.STRING).parameters.values()
             required = {
                 each.name: REQUIRED.get(each.annotation, ())
                 for each in found

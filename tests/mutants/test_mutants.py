@@ -57,12 +57,15 @@ def test_a_mutant_that_changes_nothing_survives_and_one_that_does_not_fit_is_an_
     tests = ("tests/raft/test_quorum.py",)
     path = "gaia_grpc/raft/quorum.py"
     harmless = Mutant(
-        "none", "harmless", path, "from collections.abc import", "from collections.abc  import", tests
+        "none",
+        "harmless",
+        path,
+        "from collections.abc import",
+        "from collections.abc  import",
+        tests,
     )
     misfit = Mutant("none", "misfit", path, "no such text", "", tests)
-    broken = Mutant(
-        "none", "broken", path, "from collections.abc import", "syntax error", tests
-    )
+    broken = Mutant("none", "broken", path, "from collections.abc import", "syntax error", tests)
     with private_copy() as folder:
         assert judge(folder, harmless).problem == "survived"
         assert "0 times" in judge(folder, misfit).problem
