@@ -2,6 +2,7 @@
 
 import sqlite3
 from dataclasses import dataclass
+from datetime import date
 from enum import StrEnum
 from typing import TYPE_CHECKING, TypedDict
 lazy from fractions import Fraction
@@ -170,3 +171,47 @@ async def test_hooks_and_handlers_may_name_unknown_classes():
 
     assert TaskHandler(handle, wants_task=False).mistake == ""
     assert "job" in TaskHandler(lacks_the_job, wants_task=False).mistake
+
+
+class Score(TypedDict):
+    points: int
+
+
+class Dated(TypedDict):
+    day: date
+
+
+@pytest.mark.parametrize(
+    ("hint", "stored"),
+    [
+        (Score, {"points": 3, "undeclared": 1}),
+        (Score, {"points": None}),
+        (Score, {"points": "3"}),
+        (list[Score], [{}]),
+        (UnknownKey, {"field": 1}),
+    ],
+)
+async def test_a_typed_dict_that_python_3_11_stored_unchecked_keeps_its_value(hint, stored):
+    def load(_) -> hint:
+        pytest.fail("it ran")
+
+    store = {}
+    await through_step(lambda _: stored, store)  # as there, without an annotation
+    assert await through_step(load, store) == stored
+
+
+async def test_a_typed_dict_that_was_checked_follows_its_annotation():
+    def dated(_) -> Dated:
+        return {"day": date(2027, 1, 9)}
+
+    def changed(_) -> Score:
+        pytest.fail("it ran")
+
+    store = {}
+    await through_step(dated, store)
+    with pytest.raises(Fail, match="--from-start"):
+        await through_step(changed, dict(store))
+    of_last_release = {"checkpoint": store["checkpoint"].replace(b',"typed":1', b"")}
+    assert of_last_release["checkpoint"] != store["checkpoint"]
+    for each in (store, of_last_release):
+        assert await through_step(dated, each) == {"day": date(2027, 1, 9)}

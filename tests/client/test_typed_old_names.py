@@ -48,4 +48,7 @@ def test_a_journal_can_name_only_these_classes_of_typed_tasks():
         if isinstance(each, type) and issubclass(each, Exception | BaseModel)
         if each.__module__ == name
     }
-    assert found == {"gaia_grpc.client._typed.values._codec:_ProtobufError"}
+    assert found == {
+        "gaia_grpc.client._typed.values._annotations:UndefinedNameError",
+        "gaia_grpc.client._typed.values._codec:_ProtobufError",
+    }

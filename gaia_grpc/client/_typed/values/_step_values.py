@@ -12,7 +12,7 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
-from pydantic import BaseModel, ValidationError
+from pydantic import BaseModel, PydanticUserError, ValidationError
 
 from gaia_grpc.client._typed.values._annotations import (
     UndefinedNameError,
@@ -23,6 +23,7 @@ from gaia_grpc.client._typed.values._changes import Changes
 from gaia_grpc.client._typed.values._codec import (
     NOT_FINITE,
     TOO_DEEP,
+    TypedCodec,
     Use,
     ordered_json,
     report,
@@ -81,6 +82,8 @@ class StepCodec:
     def _entry_of(self, value: Any) -> tuple[dict[str, Any], Changes]:
         try:
             entry = {"value": self._codec.dump(value) if self._codec else _plain_json(value)}
+            if self._codec and self._codec.has_typed_dict:
+                entry["typed"] = 1
             changes = self._changes(value, entry)
         except InvalidArgumentError:
             if not (entry := self._with_models(value, are_needed=True)):
@@ -159,7 +162,17 @@ class StepCodec:
                     return value
                 with suppress(UndecodableError):  # then the annotation has changed, and it wins
                     return self._codec.validate(value)
+        if self._codec and self._codec.has_typed_dict and not entry.keys() & {"typed", "models"}:
+            return self._decode_unchecked(self._codec, data)
         return self._codec.decode(data) if self._codec else json.loads(data)
+
+    def _decode_unchecked(self, codec: TypedCodec, data: bytes) -> Any:
+        """On Python 3.11, pydantic refused `typing.TypedDict`, so any JSON was stored for it."""
+        plain = json.loads(data)
+        with suppress(InvalidArgumentError, PydanticUserError):
+            if codec.dump(value := codec.decode(data)) == plain:
+                return value
+        return plain
 
     def _restore(self, data: bytes, layout: dict[str, Any]) -> Any:
         try:
