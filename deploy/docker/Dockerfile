@@ -20,6 +20,7 @@ FROM python:3.15-slim
 COPY --from=build /opt/gaia /opt/gaia
 RUN useradd --uid 10001 --home-dir /var/lib/gaia --create-home gaia
 ENV PATH=/opt/gaia/bin:$PATH \
+    GAIA_PREVIOUS_PYTHON=3.15 \
     PYTHONUNBUFFERED=1 \
     GAIA_DATA_DIR=/var/lib/gaia/data
 USER 10001

@@ -11,7 +11,7 @@ from gaia_grpc.testing import Cluster
 from gaia_grpc.testing.process import PROGRAM
 
 EXCEPTION = r"\b(?:peer|snapshot|restore|replica)_bug\b"
-BROKEN_INVARIANT = r"\bpeer_failed\b.*\bINVARIANT\b"
+BROKEN_INVARIANT = r"\bpeer_failed\b.*\bINVARIANT\b(?!.*set GAIA_PREVIOUS_PYTHON)"
 FOUND = []
 
 

@@ -10,6 +10,7 @@ from typing import Final
 
 from gaia_grpc.state.base.text import escape
 
+OLDEST_PYTHON: Final = "3.11"
 DEFAULT_PYTHON: Final = "3.15"
 _ADDED: Final = {
     "3.12": """

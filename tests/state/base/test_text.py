@@ -9,7 +9,7 @@ import pytest
 
 from gaia_grpc.common.previous_python import PYTHONS, previous_python
 from gaia_grpc.common.written_numbers import SPACES
-from gaia_grpc.errors import ConfigError
+from gaia_grpc.errors import ConfigError, InvariantError
 from gaia_grpc.state.base.commands import QUOTES_LEVEL
 from gaia_grpc.state.base.old_quotes import as_quoted_by
 from gaia_grpc.state.base.settings import BY_NAME, format_setting
@@ -63,16 +63,12 @@ def depend_on_unknown(log, text):
     return log.refuse(enqueue_tasks={"tasks": [{"task_type": "a", "depends_on": [text]}]}).message
 
 
-def read_unknown(log, text):
-    return log.query(get_task={"task_id": text}).refusal.message
-
-
 def set_duration(log, text):
     changes = [{"name": "task.retention", "value": text}]
     return log.refuse(update_settings={"changes": changes}).message
 
 
-REFUSALS = [reuse_key, beat_unknown, depend_on_unknown, read_unknown, set_duration]
+REFUSALS = [reuse_key, beat_unknown, depend_on_unknown, set_duration]
 
 
 @pytest.mark.slow
@@ -87,6 +83,16 @@ def test_below_the_level_a_refusal_quotes_as_the_previous_python_did(refuse):
     text = f"é {HEART}{UNASSIGNED}"
     assert r"'é \U0001fa77\U00040000'" in refuse(log_at(QUOTES_LEVEL - 1, "3.11"), text)
     assert rf"'é {HEART}\U00040000'" in refuse(log_at(QUOTES_LEVEL - 1, "3.12"), text)
+
+
+@pytest.mark.parametrize("refuse", REFUSALS)
+def test_without_a_stated_python_a_peer_stops_only_before_a_result_that_depends_on_it(refuse):
+    log = log_at(QUOTES_LEVEL - 1, "")
+    assert r"'é \U00040000'" in refuse(log, f"é {UNASSIGNED}")
+    assert HEART in log.query(get_task={"task_id": HEART}).refusal.message
+    with pytest.raises(InvariantError, match="set GAIA_PREVIOUS_PYTHON"):
+        refuse(log_at(QUOTES_LEVEL - 1, ""), HEART)
+    refuse(log_at(QUOTES_LEVEL, ""), HEART)
 
 
 @pytest.mark.parametrize("refuse", REFUSALS)
@@ -151,7 +157,7 @@ def test_the_check_passes_what_asks_no_table():
 def test_the_variable_states_the_previous_python_before_the_file(monkeypatch, tmp_path):
     monkeypatch.setattr(sys, "prefix", str(tmp_path))
     monkeypatch.setenv("GAIA_PREVIOUS_PYTHON", "")
-    assert previous_python() == "3.15"
+    assert previous_python() == ""
     (tmp_path / "previous-python").write_bytes(b"\xef\xbb\xbf3.11\r\n")
     assert previous_python() == "3.11"
     monkeypatch.setenv("GAIA_PREVIOUS_PYTHON", "3.12.3")
