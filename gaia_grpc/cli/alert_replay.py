@@ -50,7 +50,6 @@ def replay_alerts(
     Uses the stored input of the detector, in steps of 5 s. Nothing in the cluster changes.
     Requests for help and alerts for wrong written answers are not part of that input.
     """
-
     pairs = [_parse_setting(change) for change in changes or ()]
     length = parse_duration("--since", since)
     settings = ask(

@@ -46,7 +46,6 @@ def bench(
 
     Each run starts its own clusters of three peers.
     """
-
     use_none()
     use_transport(context, transport)
     run = run_benchmarks(only or [], quick=quick, tell=_tell, flood_s=flood_s)

@@ -51,7 +51,6 @@ def conformance(
     It starts a cluster of its own, and takes about 3 minutes. docs/apps/conformance.md says what
     each program must do.
     """
-
     use_none()
     use_transport(context, transport)
     roles = {WORKER: workers, SUBSCRIBER: subscribers, SENDER: senders}
@@ -117,7 +116,6 @@ def _verdict(program: Program) -> str:
 
 
 def _explain(program: Program) -> None:
-
     lines = [
         f'error: `{program.command}` broke the rule "{rule}": {evidence}. {RULES[rule]}'
         for rule, evidence in program.broken.items()

@@ -101,7 +101,6 @@ def demo(
 
 
 def _run_cells(options: ClassOptions, json_output: bool) -> int:
-
     use_none()
     if not json_output:
         print("Starting five peers and three NATS servers, then both classes ...", flush=True)
@@ -119,7 +118,6 @@ def _run_cells(options: ClassOptions, json_output: bool) -> int:
 async def _run_class(
     options: ClassOptions, cluster: str, *, secure: bool, quiet: bool
 ) -> ClassReport:
-
     async with AsyncExitStack() as stack:
         started: Cluster | None = None
         if cluster:

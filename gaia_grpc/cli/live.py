@@ -40,7 +40,6 @@ class LiveView:
             await self._run_plain()
 
     async def _run_panel(self) -> None:
-
         with Live(self._panel(), console=Console(), auto_refresh=False) as live:
             try:
                 while True:
@@ -76,7 +75,6 @@ class LiveView:
         )
 
     def _panel(self) -> RenderableType:
-
         progress = self._progress
         self._measure_rate()
         facts = Table.grid(padding=(0, 2))

@@ -75,7 +75,6 @@ def add(
     cluster: ClusterOption = DEFAULT_CLUSTER,
 ) -> None:
     """Print a single-use registration URL for the administrator of an LMS."""
-
     base, secret = parse_base("--pages", pages or PAGES), secrets.token_urlsafe(24)
     request = access_pb2.InviteLmsRequest(
         lms_id=name,

@@ -126,6 +126,5 @@ def run_async[Result](main: Coroutine[Any, Any, Result], *, busy: bool = False) 
 
     `busy` is for a command that makes thousands of calls a second, all on this loop.
     """
-
     with asyncio.Runner(loop_factory=new_busy_event_loop if busy else new_event_loop) as runner:
         return runner.run(main)

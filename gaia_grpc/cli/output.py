@@ -40,7 +40,6 @@ class ListByDefault(typer.core.TyperGroup):
 
 def print_json(message: Message) -> None:
     """Prints a message in protobuf's JSON form, as `gaia call` and grpcurl do."""
-
     print(json_format.MessageToJson(message))
 
 

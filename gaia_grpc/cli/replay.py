@@ -108,7 +108,6 @@ class _Outcome:
 
 
 async def _replay(recording: Recording, cluster: str, speed: float, *, quiet: bool) -> _Outcome:
-
     async with AsyncExitStack() as stack:
         if cluster:
             addresses: Sequence[str] = parse_cluster(cluster)

@@ -109,7 +109,6 @@ def up(
     transport: TransportOption = None,
 ) -> int:
     """Run a cluster on this machine until Ctrl-C. Its data stays for the next run."""
-
     given = settings or []
     named = dict(parse_pairs("--set", given))
     if (room or room_address) and no_web:
@@ -192,7 +191,6 @@ def _watch_peers(
     cluster: LocalCluster, grader: LocalGrader | None, stopping: StopRequest, restart: bool
 ) -> int:
     """Prints which peers end, until stopped. Returns 1 if all of them end by themselves."""
-
     warned = False
     while not stopping.wait(WATCH_INTERVAL_S):
         for peer in cluster.newly_ended():

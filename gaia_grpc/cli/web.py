@@ -102,7 +102,6 @@ def web(
     room: Room = "",
 ) -> None:
     """Serve the web pages and the HTTP API until Ctrl-C."""
-
     if bool(tls_cert) != bool(tls_key):
         raise ConfigError("--tls-cert and --tls-key belong together")
     config = WebConfig(
@@ -141,7 +140,6 @@ def web(
 
 
 def _doors(file: Path | None, secret_file: Path, *, secure: bool) -> DoorsConfig:
-
     doors = DoorsConfig() if file is None else load_doors(file, secret_file.parent)
     if doors.signs_in and not secure:
         raise ConfigError(
@@ -153,7 +151,6 @@ def _doors(file: Path | None, secret_file: Path, *, secure: bool) -> DoorsConfig
 
 def _pass_key(secret_file: Path, own_token: str) -> str:
     """Returns the key of the passes of a secure cluster, whose pages need no secret file."""
-
     try:
         return load_tokens(secret_file).pass_key
     except (ConfigError, OSError) as error:

@@ -7,10 +7,13 @@ the parent then repeats it.
 import asyncio
 from concurrent.futures import Future
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 import grpc
 from gaia.cluster.v1.cluster_pb2 import GetStatusRequest, GetStatusResponse
-lazy from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
+
+if TYPE_CHECKING:  # only the type stubs have these names
+    from gaia.cluster.v1.cluster_pb2_grpc import ClusterServiceAsyncStub
 
 
 @dataclass(eq=False)

@@ -58,7 +58,6 @@ async def find_hosts(address: str) -> list[str]:
 
     A name may have several: `localhost` is often 127.0.0.1 and ::1.
     """
-
     host, port = split_address(address)
     try:
         return [str(ip_address(host))]

@@ -63,7 +63,6 @@ class Credentials:
 
     def secure(self, options: Options) -> tuple[grpc.ChannelCredentials, Options]:
         """Returns the arguments of a secure channel of grpcio."""
-
         name = [("grpc.ssl_target_name_override", self.server_name)] if self.server_name else []
         return grpc.ssl_channel_credentials(self.ca or None), [*options, *name]
 
@@ -88,7 +87,6 @@ def open_channel(
 
     Without credentials the calls are sent without TLS.
     """
-
     if credentials is None:
         channel = grpc.insecure_channel(address, options=options)
         return channel, channel

@@ -17,7 +17,6 @@ TESTED: Final = ("1.86",)
 
 def installed() -> str:
     """Returns the version of grpcio in this process."""
-
     return grpc.__version__
 
 

@@ -34,7 +34,6 @@ class CellEntry:
 
 def read_cells(path: Path, own_cell: str | None = None) -> Mapping[str, CellEntry]:
     """Returns the cells by name, sorted. Raises `ConfigError` that names the line or key."""
-
     content = read_toml(path)
     unknown = sorted(content.keys() - {"cells"})
     if unknown:

@@ -66,7 +66,6 @@ def create_nghttp2_server(
     **limits: Any,
 ) -> grpc.aio.Server:
     """Returns a server on the event loop. `limits` are fields of `Limits`."""
-
     server = Server(Limits.from_options(options, **limits), interceptor, plain, hold, intake)
     return cast("grpc.aio.Server", server)
 
@@ -75,7 +74,6 @@ def open_channel(
     transport: str, address: str, options: Options, tls: ClientTls | None = None
 ) -> grpc.aio.Channel:
     """Returns a channel, which connects on first use."""
-
     if transport == NGHTTP2:
         return cast("grpc.aio.Channel", Channel(address, options, tls))
     if tls is None:

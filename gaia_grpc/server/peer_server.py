@@ -169,7 +169,6 @@ async def metrics_page(
     config: PeerConfig, replicated: HostedLog, client_port: ClientPort, tls: PeerCredentials | None
 ) -> AsyncIterator[None]:
     """Serves the page /metrics. Only here prometheus-client is loaded."""
-
     page = make_page(config, replicated, replicated, client_port, tls)
     await page.start()
     try:

@@ -80,7 +80,6 @@ def read_head(file: ReadableFile, where: str) -> Head:
 # A command opens each file of a folder several times, and a key takes a third of a second.
 @lru_cache(maxsize=256)
 def _key(passphrase: bytes, salt: bytes) -> bytes:
-
     return Scrypt(salt=salt, length=32, n=2**17, r=8, p=1).derive(passphrase)
 
 
@@ -88,7 +87,6 @@ class _Cipher:
     """Seals and opens the frames of one file."""
 
     def __init__(self, passphrase: bytes, salt: bytes) -> None:
-
         self._cipher = AESGCM(_key(passphrase, salt))
 
     def seal(self, nonce: bytes, data: bytes, label: bytes = b"") -> bytes:
@@ -96,7 +94,6 @@ class _Cipher:
 
     def open(self, nonce: bytes, data: bytes, label: bytes = b"") -> bytes | None:
         """Returns the content, or None if key, nonce, data or label are not those of the seal."""
-
         try:
             return self._cipher.decrypt(nonce, data, label)
         except InvalidTag:

@@ -28,7 +28,6 @@ class SharedAuthority:
 
     def admit(self, addresses: Iterable[str]) -> None:
         """Writes the credentials file of an operator; its token stays the same."""
-
         if not self.exists:
             self._folder.parent.mkdir(parents=True, exist_ok=True)
             folder.create(self._folder, datetime.now(UTC))
@@ -39,14 +38,12 @@ class SharedAuthority:
 
     def adopt(self, data_dir: Path) -> bool:
         """Takes the CA of a restored peer; returns False if it has none."""
-
         if has_ca := (data_dir / folder.NAME).is_dir():
             folder.copy_ca(data_dir / folder.NAME, self._folder)
         return has_ca
 
     def equip(self, data_dir: Path) -> None:
         """Gives a peer the CA, and the token that the first of them gives to the operator."""
-
         if not (data_dir / folder.NAME).is_dir():
             data_dir.mkdir(parents=True, exist_ok=True)
             folder.copy_ca(self._folder, data_dir / folder.NAME)

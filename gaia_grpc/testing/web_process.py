@@ -179,7 +179,6 @@ class SocketAlerts:
 
     async def _receive(self) -> dict[str, Any]:
         """Returns the next message of the subscription."""
-
         while True:
             if self._connection is None:
                 await self._connect()
@@ -200,7 +199,6 @@ class SocketAlerts:
                 return message
 
     async def _connect(self) -> None:
-
         try:
             connection = await connect(self._url, subprotocols=[PROTOCOL], proxy=None)  # type: ignore[list-item]
         except OSError:

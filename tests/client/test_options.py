@@ -6,6 +6,7 @@ of messages are left out: they are what the call sends.
 """
 
 import inspect
+from annotationlib import Format
 from contextlib import suppress
 from functools import partial
 from unittest.mock import Mock
@@ -28,11 +29,15 @@ from tests.client.test_presets import FIGURES
 from tests.support.served_peer import eventually
 
 
+def parameters_of(function):
+    return inspect.signature(function, annotation_format=Format.STRING).parameters
+
+
 def find_calls():
     """Returns the parameters of each method of each API of a client."""
     client = Client(Mock(), connect_timeout=0, clock=None)
     return {
-        f"{api}.{name}": inspect.signature(getattr(found, name)).parameters
+        f"{api}.{name}": parameters_of(getattr(found, name))
         for api, found in sorted(vars(client).items())
         if type(found).__name__.endswith("Api")
         for name, _ in inspect.getmembers(type(found), inspect.isfunction)
@@ -249,7 +254,7 @@ def test_the_tables_name_only_what_exists():
 
 
 def test_a_task_of_a_batch_takes_each_option():
-    options = dict(inspect.signature(new_task).parameters)
+    options = dict(parameters_of(new_task))
     del options["task_type"], options["codec"]
     for name, parameter in options.items():
         value, expected = value_for("new_task", parameter)

@@ -8,7 +8,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from functools import partial
 from typing import Any, NamedTuple
 
-from gaia_grpc.app import App, step
+from gaia_grpc.app import App, Dialog, step
 from gaia_grpc.client import Client, Worker
 
 SAMPLES = 3
@@ -126,8 +126,6 @@ async def _typed_tasks(
 
 @asynccontextmanager
 async def _turns(client: Client, count: int) -> AsyncIterator[Sample]:
-    from gaia_grpc.app import Dialog  # 0.12.0 lacks it
-
     app, tutor = App(), Dialog("tutor", str, reply=str)
 
     @app.task("answer")

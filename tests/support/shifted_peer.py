@@ -9,6 +9,7 @@ import sys
 import time
 from functools import partial
 
+from gaia_grpc.cli import serve
 from gaia_grpc.cli.main import main
 from gaia_grpc.server import process
 
@@ -37,5 +38,5 @@ if __name__ == "__main__":
         float(os.environ.get("PEER_CLOCK_RATE", "1")),
         float(os.environ.get("PEER_MONOTONIC_START_S", "0")),
     )
-    process.run = partial(process.run, clock=clock)
+    serve.run = partial(process.run, clock=clock)
     sys.exit(main())

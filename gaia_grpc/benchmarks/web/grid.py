@@ -68,7 +68,6 @@ class Lesson:
         return made, (await client.joining.open(room)).code
 
     async def _open_grid(self, address: str, made: answer_pb2.QuestionSet) -> None:
-
         page = await self._stack.enter_async_context(
             connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None)
         )

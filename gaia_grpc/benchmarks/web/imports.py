@@ -88,7 +88,6 @@ async def _answered_set(bed: Bed, students: int, questions: int) -> answer_pb2.Q
 
 async def _act(web: WebProcess, token: str, **fields: Any) -> tuple[float, int]:
     """Does as a page does. Returns the seconds, and the lines of CSV that came."""
-
     address, lines = f"ws://{web.address}/ws", 0
     async with connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None) as page:
         await page.send(json.dumps({"type": "hello", "token": token}))

@@ -56,7 +56,6 @@ async def open_board(
     teacher_id: str = "",
 ) -> None:
     """Subscribes as a page with the board does; `alerted` gets new alerts: student and time."""
-
     page = await stack.enter_async_context(
         connect(address, subprotocols=[Subprotocol("gaia.v1")], proxy=None)
     )
@@ -107,7 +106,6 @@ async def open_weeks(bed: Bed, classroom_id: str) -> tuple[float, int]:
 
     It starts a web process, since a running one may still hold them.
     """
-
     wanted = {"type": "subscribe", "id": "term", "topic": "term", "classroom_id": classroom_id}
     async with (
         _web_process(bed.client.addresses) as (address, token, _),

@@ -87,7 +87,6 @@ def close(
     json_output: JsonOption = False,
 ) -> None:
     """Stop serving a school in this cell. Nothing is deleted."""
-
     if bool(to) == for_good:
         raise ConfigError("say where the school goes: either --to CELL or --for-good")
 

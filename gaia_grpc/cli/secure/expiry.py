@@ -14,7 +14,6 @@ LOOK_TIMEOUT_S = 2.0
 
 async def shown_certificates(addresses: Iterable[str]) -> dict[str, x509.Certificate]:
     """Returns the certificate of each address that shows one."""
-
     looks = {address: shown_certificate(address, LOOK_TIMEOUT_S) for address in set(addresses)}
     shown = await asyncio.gather(*looks.values(), return_exceptions=True)
     return {
@@ -29,7 +28,6 @@ async def days_left(addresses: Iterable[str], credentials: Credentials) -> int |
 
     A peer that does not answer is left out; without any certificate the answer is None.
     """
-
     found = list((await shown_certificates(addresses)).values())
     if credentials.ca:
         found += x509.load_pem_x509_certificates(credentials.ca)

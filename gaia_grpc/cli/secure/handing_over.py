@@ -36,7 +36,6 @@ PagesOption = Annotated[
 
 def page_of(role: access_pb2.Role.ValueType, pages: str) -> Callable[[str], str]:
     """Returns what makes the link with a token. Raises `ConfigError` if the role has no page."""
-
     page = ROLES_OF_PAGES.get(role)
     if page is None:
         raise ConfigError("--link: only teachers, operators and readers have a web page")

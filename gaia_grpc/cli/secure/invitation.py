@@ -33,7 +33,6 @@ def invite(address: str, credentials: Credentials) -> str:
 
     Raises `GaiaError`, also if somebody else answers at the address.
     """
-
     shown = run_async(shown_certificate(address, TIMEOUT_S, CLUSTER))
     if shown is None or not any(
         is_issued_by(x509.load_der_x509_certificate(shown), ca) for ca in load(credentials.ca)

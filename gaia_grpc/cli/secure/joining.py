@@ -22,7 +22,6 @@ async def join(flags: Mapping[str, object], config_file: Path | None) -> PeerCon
 
     Raises `StartupError` or `UnavailableError` if the cluster does not let it in.
     """
-
     given = given_options(flags, config_file=config_file)
     token = JoinToken.parse(str(given["join_token"]))
     directory = Path(str(given.get("data_dir") or DATA_DIR))

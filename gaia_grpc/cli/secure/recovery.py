@@ -35,7 +35,6 @@ def make_authority(
     ],
 ) -> None:
     """Create a certificate authority (CA), to convert an open cluster into a secure one."""
-
     if folder.exists():
         raise ConfigError(f"{folder} exists already; nothing was changed")
     create(folder, datetime.now(UTC))
@@ -78,7 +77,6 @@ def recover(
 
 def _saved_config(data_dir: Path) -> PeerConfig:
     """Returns the options that the peer was started with."""
-
     if not (data_dir / "serve.toml").exists():
         raise ConfigError(f"--peer is missing: {data_dir} does not say where its peer runs")
     return load_peer_config({"data_dir": str(data_dir)})
@@ -92,7 +90,6 @@ async def appoint(
     folder: Path, address: str, name: str, token_sha256: bytes
 ) -> raft_pb2.AppointOperatorResponse:
     """Gives an operator a token, by the keys in the `tls/` of the peer that listens there."""
-
     address = _on_this_machine(address)
     try:
         shown = await shown_certificate(address, TIMEOUT_S, ANY_PEER)

@@ -54,7 +54,6 @@ def is_ahead(path: Path, now: datetime) -> bool:
 
 def read_folder(folder: Path, passphrase: bytes) -> list[Stored]:
     """Returns all `*.backup` files in the order of their names."""
-
     try:
         paths = sorted(each for each in folder.iterdir() if each.suffix == ".backup")
     except OSError as error:

@@ -112,7 +112,6 @@ def check_clear(folder: Path) -> Iterator[Finding]:
 
 
 def _check_contents(file: Path, passphrase: bytes) -> Finding:
-
     subject = "newest backup"
     try:
         contents = read_contents(file, passphrase)

@@ -16,7 +16,6 @@ MIN_DAYS = 30
 
 def find_misdated(silent: Sequence[str], now: datetime) -> dict[str, str]:
     """Returns the addresses that show a certificate which is not valid now, each with its dates."""
-
     shown = run_async(shown_certificates(silent))
     return {address: dates for address, each in shown.items() if (dates := _misdated([each], now))}
 
@@ -25,7 +24,6 @@ def check_certificates(
     living: Sequence[str], credentials: Credentials, now: datetime
 ) -> Iterator[Finding]:
     """Checks the CA, and what the peers show to clients."""
-
     authorities = x509.load_pem_x509_certificates(credentials.ca) if credentials.ca else []
     if all(each.not_valid_before_utc > now for each in authorities) and authorities:
         text = (

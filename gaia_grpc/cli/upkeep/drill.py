@@ -24,7 +24,6 @@ def run_drill(file: Path, passphrase: bytes) -> tuple[Recovered, float]:
 
     Raises `StartupError`, and the errors of `restore_directory`.
     """
-
     began_s = time.monotonic()
     first, second = free_ports(2)
     with tempfile.TemporaryDirectory(prefix="gaia-drill-") as root:
@@ -67,5 +66,4 @@ def _wait_for_writes(peer: Any, until_s: float) -> None:
 
 
 def _last_line(peer: Any) -> str:
-
     return last_line(peer) or f"exit code {peer.exit_code}"

@@ -56,7 +56,6 @@ def spellings(typed: bytes) -> list[bytes]:
 
 def find_spelling(typed: bytes, place: Path) -> bytes | None:
     """Returns the spelling that opens a backup, or a file of a folder; None if none does."""
-
     files = find_files(place if place.is_dir() else place.parent, sealed=True)
     # The newest backups come first. A clear backup may still have a sealed copy beside it.
     files.sort(key=lambda each: (each.suffix == ".backup", each), reverse=True)
@@ -72,7 +71,6 @@ def find_spelling(typed: bytes, place: Path) -> bytes | None:
 
 def find_files(folder: Path, *, sealed: bool) -> list[Path]:
     """Returns the backups and copies of a folder that are encrypted, or those that are not."""
-
     found = []
     for path in sorted({*folder.glob("*.backup"), *folder.glob("setup-*.sealed")}):
         with suppress(GaiaError, OSError):

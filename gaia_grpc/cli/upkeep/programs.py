@@ -45,7 +45,6 @@ def find_settings() -> Settings | None:
 
     With `gaia init --root` they lie below the same folder as the credentials. Raises `ConfigError`.
     """
-
     for root in Path(os.environ.get(VARIABLE) or "/none").absolute().parents:
         if os.path.exists(path := root / RECORD.lstrip("/")):
             try:
@@ -58,7 +57,6 @@ def find_settings() -> Settings | None:
 
 def find_urls(settings: Settings) -> list[str]:
     """Returns the address that browsers use, and that of the web process if it is another."""
-
     address = pages_address(settings)
     if is_wildcard(address):
         address = f"localhost:{split_address(address)[1]}"
@@ -70,7 +68,6 @@ def find_urls(settings: Settings) -> list[str]:
 
 def check_pages(urls: Sequence[str], timeout_s: float, now: datetime) -> Iterator[Finding]:
     """Asks the first address. A second one tells whether the fault is on the way to the process."""
-
     answer = ask_pages(urls[0], timeout_s)
     certificate = answer.certificate
     if not answer.trouble:
@@ -137,7 +134,6 @@ def check_grader(
 
 async def _count_grading(addresses: Sequence[str], timeout_s: float) -> tuple[int, int]:
     """Returns the number of healthy graders, and that of the answers that wait for one."""
-
     async with connect(addresses, timeout=timeout_s) as client:
         # `gaia worker` names a provider only if it grades.
         healthy = [

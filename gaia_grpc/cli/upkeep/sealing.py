@@ -15,7 +15,6 @@ def seal_folder(
 
     Those of any other cluster stay, since its operator may not have this passphrase.
     """
-
     own = {cluster_id}
     for other in setup_copy.find_clear_copies(folder):
         if setup_copy.has_same_ca(folder, other, paths):

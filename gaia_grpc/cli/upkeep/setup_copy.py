@@ -77,7 +77,6 @@ def find_setup(backups: Path, passphrase: bytes = b"") -> SavedSetup:
     Raises `PassphraseNeededError`, `StorageError` for a wrong passphrase, and `ConfigError`.
     A passphrase that nothing needs is ignored.
     """
-
     newest = find_newest(backups, passphrase)
     source, files = _read_setup(newest, passphrase)
     if not {PurePosixPath("tls"), PurePosixPath("gaia")} <= files.keys():
@@ -105,7 +104,6 @@ def unpack_setup(backup: Path, target: Path, passphrase: bytes) -> Path:
 
 
 def _read_setup(backup: Path, passphrase: bytes) -> tuple[Path, Files]:
-
     if is_encrypted(backup):
         if not passphrase:
             raise PassphraseNeededError(f"{backup} is encrypted: its passphrase is needed")
@@ -291,7 +289,6 @@ def _find_archives(folder: Path) -> list[Path]:
 
 def _read_first(archives: list[Path], passphrase: bytes) -> tuple[Path, Files]:
     """Reads the first archive that the passphrase opens; else raises the error of the first."""
-
     errors = []
     for archive in archives:
         try:
@@ -303,7 +300,6 @@ def _read_first(archives: list[Path], passphrase: bytes) -> tuple[Path, Files]:
 
 def _seal(folder: Path, files: Files, passphrase: bytes, opened: Path | None) -> Iterator[str]:
     """Writes the archive in place of `opened`, so that each passphrase has only one."""
-
     archive = _archive(folder)
     if opened != archive and archive.exists():
         number = max(_find_set_aside(folder), default=0) + 1

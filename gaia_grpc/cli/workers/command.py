@@ -145,7 +145,6 @@ def worker(
     gaia worker myapp.tasks       imports the module and calls its setup(worker)
     gaia worker evaluate FOLDER   compares a grader with marks of people; or --classroom 5b
     """
-
     _refuse_misfits(context, target, folder)
     chosen = None
     if model is not None:

@@ -28,7 +28,6 @@ class SchoolsApi:
         self, school_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> school_pb2.PutSchoolResponse:
         """Makes this cell serve a school; raises `AlreadyExistsError` if another one does."""
-
         return await self._connection.call(
             lambda peer: peer.schools.PutSchool,
             PutSchoolRequest(school_id=school_id, request_id=request_id),
@@ -39,7 +38,6 @@ class SchoolsApi:
         self, school_id: str, *, to: str = "", request_id: str = "", timeout: Seconds | None = None
     ) -> school_pb2.CloseSchoolResponse:
         """Ends this cell's service for a school. Its clients go on in the cell `to`."""
-
         return await self._connection.call(
             lambda peer: peer.schools.CloseSchool,
             CloseSchoolRequest(school_id=school_id, to_cell_id=to, request_id=request_id),
@@ -51,7 +49,6 @@ class SchoolsApi:
 
         Raises `NotFoundError` if there is none.
         """
-
         answer = await self._connection.call(
             lambda peer: peer.schools.FindSchool,
             FindSchoolRequest(school_id=school_id),
@@ -61,7 +58,6 @@ class SchoolsApi:
 
     async def cells(self, *, timeout: Seconds | None = None) -> Sequence[school_pb2.Cell]:
         """Returns all cells by name; none if the peers have no cells file."""
-
         answer = await self._connection.call(
             lambda peer: peer.schools.ListCells, ListCellsRequest(), timeout=timeout
         )
@@ -71,6 +67,5 @@ class SchoolsApi:
         self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
     ) -> AsyncIterator[school_pb2.School]:
         """Yields the schools of this cell by id, also those that it has closed."""
-
         request = ListSchoolsRequest(page_size=page_size, consistency=consistency)
         return pages(self._connection, lambda peer: peer.schools.ListSchools, request, "schools")

@@ -85,7 +85,6 @@ def missing_tls(config: PeerConfig) -> str:
 
 
 def _create(path: Path, now: datetime) -> None:
-
     try:
         create(path, now)
     except OSError as error:
