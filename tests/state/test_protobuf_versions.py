@@ -17,7 +17,8 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 DEPENDENCIES = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
 [SUPPORTED] = [line for line in DEPENDENCIES if re.match(r"protobuf\b", line)]
-[OLDEST] = re.findall(r">=([\d.]+)", SUPPORTED)
+OLDEST = "7.35.1"
+"""The last release allows it, and its peers share a cluster with ours during an upgrade."""
 PIP = (sys.executable, "-m", "pip", "--disable-pip-version-check")
 REPLAY = """
 import hashlib, google.protobuf
