@@ -189,6 +189,7 @@ async def test_a_turn_lists_only_the_next_messages_of_a_backlog(chats, monkeypat
     async with chats.rig.worker():
         await chats.say(texts[-1])
         assert (await chats.state())[::2] == texts
+    assert len(sizes) <= 2 * len(texts), "one run begins a reply, and one takes it in"
     assert max(sizes) == NEXT_MESSAGES + 2  # with the wait and the reply
 
 

@@ -411,6 +411,16 @@ def test_a_round_does_little_work_for_a_backlog_and_a_list_leaves_it_out(log):
     assert turn(105) - turn(5) == 10
 
 
+@pytest.mark.parametrize("other", [False, True])
+def test_a_message_that_the_worker_has_causes_no_further_run_but_hides_no_other_end(log, other):
+    flow, message = asked(log, "1")
+    if other:
+        log.send(flow.task_id)
+    log.do(add_wait=log.held(flow, mailbox=MAILBOX, duration_ms=HOUR_MS, has_message=True))
+    answer(log, flow, message)
+    assert log.suspend(flow) == ("PENDING" if other else "BLOCKED")
+
+
 def test_a_backlog_from_the_level_before_keeps_its_order_and_ends_with_a_new_start():
     log = DialogLog(level=CHATS_LEVEL - 1)
     flow = log.next_round(asked(log, *"abcd")[0], chat=1)

@@ -65,6 +65,7 @@ class Flows(Names):
                 fields["read_count"] = self.pick("read", (0, 0, 1, 2, 3), (2_000,))
                 fields["wait_index"] = self.pick("wait_index", (0, 0, 1, 2), (10_000,))
                 fields["close"] = self.may("close")
+                fields["has_message"] = self.may("has_message")
                 if (sent := self.messages.get(task.task_id)) and self.draw.random() < 0.8:
                     fields["mailbox"] = self.one(sent)
                     fields["read_count"] = self.draw.randint(0, sent.count(fields["mailbox"]))
