@@ -9,10 +9,16 @@ from gaia.task.v1.task_pb2 import AskRequest, EnqueueTaskRequest
 from gaia_grpc.app import App, Dialog, Signal, step
 from gaia_grpc.client import Fail, Retry, current_job
 from gaia_grpc.client._typed.waits._messages import NEXT_MESSAGES
-from gaia_grpc.errors import InvalidArgumentError, TaskFailedError, TaskNotDoneError
+from gaia_grpc.errors import (
+    FailedPreconditionError,
+    InvalidArgumentError,
+    TaskFailedError,
+    TaskNotDoneError,
+)
 from tests.services.test_dialogs import chats, inbox, no_reply, tutor, until  # noqa: F401
 from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked
+from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import TIMEOUT_S
 
 # ruff: noqa: F811 - the fixtures are imported
@@ -231,3 +237,38 @@ async def test_a_backlog_does_not_shift_the_children_that_a_retry_has_discarded(
     async with chats.rig.worker():
         await until(handle, lambda status: status.hold_reason or status.state == "COMPLETED")
     assert chats.calls == {"ice": 1}
+
+
+async def test_ensure_goes_back_to_the_first_account_before_the_next_claim(chats):
+    async with chats.rig.worker():
+        await chats.say("ice", account="a")
+        await chats.state()
+        await blocked(chats.rig, (await chats.chat.find("ana")).task_id)
+        await chats.chat.ensure("ana", [], account="b")
+        reply = await chats.ask("wood", account="a")
+        assert (await chats.tasks.get(reply.task_id)).task.account == "a"
+
+
+async def test_a_skipped_message_stays_skipped_once_its_type_is_accepted(chats):
+    narrow, wide = Dialog("tutor", str, reply=str), Dialog("tutor", str | int, reply=str)
+    deployed = [narrow]
+
+    @chats.rig.app.task("echo")
+    async def echo(text: str) -> str:
+        return text
+
+    @chats.rig.app.flow("widened")
+    async def widened(_: None) -> None:
+        while True:
+            turn = await deployed[-1].next(timeout=DAY_S)
+            await turn.reply(echo, str(turn.message))
+
+    async with chats.rig.worker():
+        handle = await widened.ensure("ana", None)
+        with pytest.raises(FailedPreconditionError, match="declined"):
+            await handle.ask(wide, 7, timeout=PATIENCE_S)
+        assert await (await handle.ask(wide, "ice", timeout=PATIENCE_S)).result() == "ice"
+        deployed.append(wide)
+        for message in (8, 9):
+            reply = await handle.ask(wide, message, timeout=PATIENCE_S)
+            assert await reply.result() == str(message)

@@ -112,7 +112,7 @@ class Ensuring:
     def _check_account(self, account: str, task: Task, field: str) -> None:
         """A student's data is exported and deleted by school, so a task never changes that."""
         school = self._school_of(task.school_id, due_account(task))
-        if school not in ("", account) and (task.school_id or self._school_of("", account)):
+        if school not in ("", account):
             reason, cause = "OTHER_ACCOUNT", f"it belongs to the school {school}"
         elif self._context.task_sight is not None and task.owner != self._context.owner:
             reason, cause = "NOT_YOURS", "this caller only follows it"

@@ -6,6 +6,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.state.base import refusal
 from gaia_grpc.state.base.commands import DIALOGS_LEVEL
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.tasks.accounts import due_account
 from gaia_grpc.state.tasks.ensuring import Ensuring
 from gaia_grpc.state.tasks.record import BLOCKED, COMPLETED, Task
 from gaia_grpc.state.tasks.store import TaskStore
@@ -26,6 +27,7 @@ class FlowStates:
         if flow := self._ensuring.flow_of(body.task_type, body.idempotency_key, *who):
             found = result.get_flow_state
             found.task.CopyFrom(self._store.message(flow))
+            found.task.account = due_account(flow)  # by which `ensure` decides whether to write
             found.behind = self._is_behind(flow)
             if not (body.without_payload or self._context.slim):
                 found.task.payload = flow.payload

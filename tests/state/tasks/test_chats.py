@@ -281,9 +281,14 @@ def test_only_a_reported_cost_makes_a_spent_budget_stop_a_chat(log, usage, is_st
 
 @pytest.mark.parametrize(
     ("before", "after", "reason"),
-    [("", "oak", ""), ("lab", "oak", ""), ("oak", "lab", ""), ("oak", "elm", "OTHER_ACCOUNT")],
+    [
+        ("", "oak", ""),
+        ("lab", "oak", ""),
+        ("oak", "lab", "OTHER_ACCOUNT"),
+        ("oak", "elm", "OTHER_ACCOUNT"),
+    ],
 )
-def test_a_new_account_reaches_the_next_child_unless_it_is_another_school(
+def test_a_new_account_reaches_the_next_child_unless_the_chat_would_leave_its_school(
     log, before, after, reason
 ):
     for school in ("oak", "elm"):

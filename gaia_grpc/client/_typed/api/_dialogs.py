@@ -79,6 +79,8 @@ class Dialog[T, R](Channel[T]):
             run.mailboxes.dialog = self.name
         while True:
             found, readers = await next_message(self.name, timeout, self._decode, close=False)
+            if found.result and found.last_error and readers.has_read_on(self.name):
+                continue  # an earlier run has skipped it, even if today's code could read it
             index = readers.read_counts[self.name] - 1
             try:
                 value = self._value_of(found, "", f"the dialog {self.name} got no message in time")

@@ -99,10 +99,14 @@ class MailboxReaders:
             position.has_timed_out = not found.result and found.state == TASK_STATE_COMPLETED
             return found
 
+    def has_read_on(self, mailbox: str) -> bool:
+        """Returns whether an earlier run has waited for the message after the one just read."""
+        following = Wait(mailbox=mailbox, read_count=self._positions[mailbox].read_count)
+        return self._children.with_key(following.key) is not None
+
     def decline(self, mailbox: str, message: Task, error: str) -> None:
         """Gives no reply to the message that was just read, unless an earlier run has done so."""
-        following = Wait(mailbox=mailbox, read_count=self._positions[mailbox].read_count)
-        if self._children.with_key(following.key) is None:
+        if not self.has_read_on(mailbox):
             self._children.decline([message], error)
 
     async def decline_unknown(self) -> None:

@@ -215,7 +215,9 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     ERROR_REASON_TOO_MANY_BUDGETS: _ErrorReason.ValueType  # 82
     """RESOURCE_EXHAUSTED: there are 10,000 budgets."""
     ERROR_REASON_OTHER_ACCOUNT: _ErrorReason.ValueType  # 83
-    """PERMISSION_DENIED: a call for one school names another account, or `ensure` another school."""
+    """PERMISSION_DENIED: a call for one school names another account, or `ensure` would take a
+    task out of its school.
+    """
     ERROR_REASON_SET_CLOSED: _ErrorReason.ValueType  # 100
     """FAILED_PRECONDITION: the set takes no more answers."""
     ERROR_REASON_SET_CHANGED: _ErrorReason.ValueType  # 101
@@ -463,7 +465,9 @@ ERROR_REASON_LIMIT_IN_USE: ErrorReason.ValueType  # 81
 ERROR_REASON_TOO_MANY_BUDGETS: ErrorReason.ValueType  # 82
 """RESOURCE_EXHAUSTED: there are 10,000 budgets."""
 ERROR_REASON_OTHER_ACCOUNT: ErrorReason.ValueType  # 83
-"""PERMISSION_DENIED: a call for one school names another account, or `ensure` another school."""
+"""PERMISSION_DENIED: a call for one school names another account, or `ensure` would take a
+task out of its school.
+"""
 ERROR_REASON_SET_CLOSED: ErrorReason.ValueType  # 100
 """FAILED_PRECONDITION: the set takes no more answers."""
 ERROR_REASON_SET_CHANGED: ErrorReason.ValueType  # 101
