@@ -84,6 +84,8 @@ def wrong_input():
     flow, message = log.begin(), {"mailbox": "tuter", "message_id": "m", "value": b"1"}
     log.do(ask={"task_id": flow.task_id, **message, "headers": [{"key": "k", "value": "v"}]})
     [sent] = log.children(flow.task_id).tasks
+    log.suspend(flow)
+    flow = log.take("flow")
     log.do(add_wait=log.held(flow, mailbox="tuter", duration_ms=9_000, has_message=True))
     reply_to = [{"message_task_id": sent.task_id, "error": "no such dialog"}]
     log.do(enqueue_child_tasks=log.held(flow, reply_to=reply_to))

@@ -29,7 +29,7 @@ from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.tasks.chat_history import ChatHistory
 from tests.state.tasks.checked_log import BrokenPromiseError
 from tests.state.tasks.dialog_history import MAILBOX, WAITING, DialogLog
-from tests.state.tasks.small_queue import BOUND_MIB, LARGE, fill, is_kept
+from tests.state.tasks.small_queue import BOUND_MIB, LARGE, is_kept, run
 from tests.state.tasks.test_dialog_rules import answer, asked, ensuring, reply_query, state_of
 from tests.state.tasks.test_signals import DAY_MS, HOUR_MS
 from tests.support.quick_run import few
@@ -390,9 +390,8 @@ def test_a_full_queue_keeps_the_headers_of_an_unread_message():
     log = DialogLog(("task.max_mib", str(BOUND_MIB)))
     [flow] = asked(log)
     log.put_question(flow.task_id, "1", b"ice", headers=headers({"note": "x" * 500}))
-    fill(log, "other")
-    for each in log.claim(log.session_id, 3):
-        log.do(extend_claim=log.held(each, checkpoint=LARGE))
+    ids = [run(log, log.session_id) for _ in range(BOUND_MIB + 2)]
+    assert log.task(ids[0]).payload_evicted
     assert log.task(log.children(flow.task_id).tasks[0].task_id).headers
 
 
@@ -419,6 +418,8 @@ def test_a_round_does_little_work_for_a_backlog_and_a_list_leaves_it_out(log):
 @pytest.mark.parametrize("other", [False, True])
 def test_a_message_that_the_worker_has_causes_no_further_run_but_hides_no_other_end(log, other):
     flow, message = asked(log, "1")
+    log.suspend(flow)
+    flow = log.take("flow")
     if other:
         log.send(flow.task_id)
     log.do(add_wait=log.held(flow, mailbox=MAILBOX, duration_ms=HOUR_MS, has_message=True))
