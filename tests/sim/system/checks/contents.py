@@ -24,7 +24,7 @@ NO_STATE = frozenset(
         "AlertLog._kept",
         # The entry that is being applied.
         *("Context.owner", "Context.principal", "Context.sight", "Context.school_id"),
-        *("Context.task_sight", "Context.asked_by", "Rules._school_id"),
+        *("Context.task_sight", "Context.asked_by", "Context.previous_python", "Rules._school_id"),
         *("Context.index", "Context._touched", "Work"),
         *("Histories._budget", "TaskDependencies._spent", "TaskDependencies._spent_index"),
         # The last changes that this process has applied.
