@@ -37,6 +37,19 @@ async def test_ask_says_whether_it_has_stored_the_message_and_names_its_entry():
 
 
 @in_virtual_time
+async def test_a_repeated_ask_writes_nothing_and_another_message_does_not_wake_it():
+    async with running_peer() as peer:
+        await peer.call("Ask", **(question := await peer.waiting_request("Ask")))
+        calls = [peer.call("Ask", **question, **WAIT) for _ in range(5)]
+        await peer.stay(1, writable=True)
+        assert sum(each.HasField("ask") for each in peer.node.commands) == 1
+        peer.node.reads.clear()
+        await peer.call("Ask", **{**question, "message_id": "2"})
+        await peer.stay(1, writable=True)
+        assert (len(peer.node.reads), any(each.done() for each in calls)) == (2, False)
+
+
+@in_virtual_time
 async def test_a_waiting_ask_reads_nothing_while_nothing_changes():
     async with running_peer() as peer:
         call = peer.call("Ask", **await peer.waiting_request("Ask"), **WAIT)
@@ -60,9 +73,10 @@ async def test_a_wait_ends_after_its_time_or_just_before_the_deadline_of_30_s(wa
 @in_virtual_time
 async def test_ask_waits_until_its_peer_has_applied_the_message(is_new):
     async with running_peer() as peer:
+        await peer.waiting_request("Ask")
+        old, read = restored(whole_snapshot(peer.node.machine)), peer.node._read
         _, question = await replied(peer)
         question["message_id"] = "2" if is_new else "1"
-        old, read = restored(whole_snapshot(peer.node.machine)), peer.node._read
 
         async def lagging(query, *_):
             return old.query(query, peer.node.elapsed_ms)

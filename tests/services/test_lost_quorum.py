@@ -200,5 +200,6 @@ async def test_a_long_poll_that_arrives_just_before_the_loss_is_noticed_ends_too
         assert not hasty.done()
         await peer.stay(0.2, writable=False)
         assert (hasty.done(), patient.done()) == (True, False)
-        reason = "NO_QUORUM" if method.startswith("Get") else "OUTCOME_UNKNOWN"
+        reads_first = method.startswith(("Get", "Ask"))
+        reason = "NO_QUORUM" if reads_first else "OUTCOME_UNKNOWN"
         assert hasty.exception().wire.reason == reason

@@ -79,6 +79,20 @@ def dialogs():
     return log
 
 
+def wrong_input():
+    log = FlowLog()
+    flow, message = log.begin(), {"mailbox": "tuter", "message_id": "m", "value": b"1"}
+    log.do(ask={"task_id": flow.task_id, **message, "headers": [{"key": "k", "value": "v"}]})
+    [sent] = log.children(flow.task_id).tasks
+    log.suspend(flow)
+    flow = log.take("flow")
+    log.do(add_wait=log.held(flow, mailbox="tuter", duration_ms=9_000, has_message=True))
+    reply_to = [{"message_task_id": sent.task_id, "error": "no such dialog"}]
+    log.do(enqueue_child_tasks=log.held(flow, reply_to=reply_to))
+    log.do(release_task=log.held(flow, hold_reason="unfit", unfit_signal="verdict"))
+    return log
+
+
 def repeated_output():
     log = FlowLog()
     log.do(write_output=log.held(flow := log.begin(), data=b"one,two"))
@@ -156,5 +170,6 @@ EXAMPLES = (
     people_of_two_schools,
     tasks_of_a_student,
     dialogs,
+    wrong_input,
     *RARE_LOGS,
 )

@@ -19,7 +19,9 @@ def task_headers(headers: Mapping[str, str] | None) -> list[task_pb2.TaskHeader]
     return [task_pb2.TaskHeader(key=key, value=value) for key, value in sorted(headers.items())]
 
 
-def add_trace_context[New: (task_pb2.NewTask, task_pb2.EnqueueTaskRequest)](task: New) -> New:
+def add_trace_context[New: (task_pb2.NewTask, task_pb2.EnqueueTaskRequest, task_pb2.AskRequest)](
+    task: New,
+) -> New:
     """Adds what fits and is not set yet: large baggage must not make an enqueue fail."""
     if _TRACING in sys.modules:
         inject(found := dict[str, str]())

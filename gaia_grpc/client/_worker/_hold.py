@@ -11,9 +11,9 @@ REPEAT_S = 60.0
 class Hold(_Suspend):
     """Releases the task without counting an attempt; see `ReleaseTaskRequest.hold_reason`."""
 
-    def __init__(self, reason: str) -> None:
+    def __init__(self, reason: str, unfit_signal: str = "") -> None:
         super().__init__()
-        self.reason = reason
+        self.reason, self.unfit_signal = reason, unfit_signal
 
     def __str__(self) -> str:
         return self.reason

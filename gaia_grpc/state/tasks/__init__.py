@@ -2,6 +2,8 @@
 
     table.py             commands of claimed and existing tasks: extend, complete, fail, cancel, ...
     enqueue.py           adds tasks; planned.py holds each until all are checked
+    ensuring.py          finds the flow of a key, which `ensure` keeps or replaces
+    accounts.py          moves a task to the account that `ensure` has named
     claims.py            ClaimTasks: takes tasks at once, or waits
     assignment.py        which session gets which task
     pending_index.py     the order of pending tasks, with age.py (priority by age)

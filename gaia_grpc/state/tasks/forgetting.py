@@ -31,6 +31,7 @@ class Forgetting:
         self._endings = endings
         self._left = Backlog("deleted_students", context.work, context.timers, self._delete_some)
         self.part = self._left.part
+        store.accounts.is_forgetting = self.is_running
 
     def begin(self, groups: Iterable[Group]) -> None:
         """Also deletes the tasks that join these groups before they are empty."""

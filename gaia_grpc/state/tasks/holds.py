@@ -45,10 +45,10 @@ class Holds:
         self.by_type: dict[str, set[int]] = {}
         """The numbers of the held tasks; never empty. It follows from the tasks."""
 
-    def put(self, task: Task, reason: str, delay_ms: int) -> None:
+    def put(self, task: Task, reason: str, delay_ms: int, signal: str = "") -> None:
         self._changing(task.number)
         self._counts.resize(task, text_bytes(reason) - text_bytes(task.rare.hold_reason))
-        task.set_rare(hold_reason=reason, hold_delay_ms=delay_ms)
+        task.set_rare(hold_reason=reason, hold_delay_ms=delay_ms, unfit_signal=signal)
 
     def end(self, task: Task) -> None:
         self.put(task, "", 0)

@@ -12,17 +12,24 @@ running, so it can't outrank an urgent task that those would not outrank too:
 A flow that continues as new counts as woken. Its descendants lend it no age, since the cluster is
 cancelling them.
 
+A held task returns behind all others, or thousands of them would keep a newer task from its turn.
+
 docs/background/guarantees.md has the promises, and tests/state/tasks/queue_model/ checks them.
 """
 
 from collections.abc import Callable, Sequence
 
-from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, LONG_FLOWS_LEVEL, WOKEN_PLACE_LEVEL
+from gaia_grpc.state.base.commands import (
+    CONVERSATION_LEVEL,
+    HELD_LAST_LEVEL,
+    LONG_FLOWS_LEVEL,
+    WOKEN_PLACE_LEVEL,
+)
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.age import AgeClock
 from gaia_grpc.state.tasks.children import REPEATED_SLEEP_ENDED, ROUND_ENDED, Children
 from gaia_grpc.state.tasks.lines import line_share
-from gaia_grpc.state.tasks.pending_index import PendingIndex, place_of
+from gaia_grpc.state.tasks.pending_index import PendingIndex, last_place, place_of
 from gaia_grpc.state.tasks.record import BLOCKED, PENDING, Task
 
 
@@ -61,6 +68,12 @@ class Resuming:
                 self._set_epoch(each, flow.epoch)
         if is_in_line and not any(each.state == PENDING for each in work):
             self._set_epoch(flow, self._age.first_epoch())  # without an age, it goes to the end
+
+    def place_held(self, task: Task, last_number: int) -> None:
+        """Places a held task that is about to become pending. A line puts it last by itself."""
+        if self._context.feature_level >= HELD_LAST_LEVEL and line_share(task) is None:
+            self._set_epoch(task, self._age.epoch())
+            task.set_rare(behind=last_place(last_number, self._context.now_ms))
 
     def _follow_next_new(self, flow: Task, above: Sequence[Task]) -> None:
         """Puts the flow behind the next new task of its kind, or of the kind of a flow above it."""

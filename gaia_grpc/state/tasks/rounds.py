@@ -1,9 +1,10 @@
 """ContinueAsNew: a task ends its round, and begins the next one with a new payload.
 
 It then looks like a new task whose signals and unread messages came early. These are not copied,
-since a backlog would be stored again in each round: their keys move to the new round's scope. The
-keys of read messages move to one scope for the task's life, where a repeated message finds its id.
-Like the other children of the round, they are no longer needed, and expire after their retention.
+since a backlog would be stored again in each round. The keys of signals move to the new round's
+scope, and those of unread messages stay in the flow's `backlog_scope`. The keys of read messages
+move to one scope for the task's life, where a repeated message finds its id. Like the other
+children of the round, they are no longer needed, and expire after their retention.
 """
 
 from collections.abc import Callable, Sequence
@@ -13,11 +14,13 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.task_parts import CONTINUED_TEXT, MESSAGE_SUFFIX, ROUND_MS, wait_key
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import CHATS_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.limits.usage import checked
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import RELEASED, TaskEndings
 from gaia_grpc.state.tasks.record import CLAIMED, Task
+from gaia_grpc.state.tasks.signals import MESSAGES_PER_US
 from gaia_grpc.state.tasks.store import TaskStore
 
 
@@ -50,23 +53,41 @@ class TaskRounds:
         used = checked(body.usage) if body.HasField("usage") else None
         growth_bytes = len(body.payload) - len(task.payload) - len(task.checkpoint)
         store.memory.admit_growth(task, growth_bytes, "payload")
-        kept, read = self._kept_and_read(task, body.read_counts)
+        read_counts = {each.mailbox: each.count for each in body.read_counts}
+        backlog = self._backlog(task, read_counts)
+        others = store.children.current_except(task, backlog)
+        kept, read = self._kept_and_read(others, read_counts)
         delay_ms = 0 if read else self._rest_of_round_ms(task)
         store.discard_unconfirmed_output(task)
         store.continue_output(task)
         store.earlier_output.end_round(task, self._bytes_to_drop(task))
-        store.begin_round(task, body.payload, kept, read, delay_ms)
+        store.begin_round(task, body.payload, kept, read, backlog, delay_ms)
         self._dependencies.cancel_discarded(task)
         self._endings.end_round(task, used, delay_ms)
         store.memory.trim()
 
+    def _backlog(self, task: Task, read_counts: dict[str, int]) -> list[int]:
+        """Returns the messages that stay. It counts those as read whose senders were refused."""
+        store, backlog = self._store, list[int]()
+        if self._context.feature_level < CHATS_LEVEL:
+            return backlog
+        for name, numbers in store.children.mailboxes.all_messages(task).items():
+            count = max(read_counts.get(name, 0), 0)
+            for each in filter(None, map(store.numbered, numbers[count:])):
+                if not (each.rare.is_asked and each.last_error):
+                    break
+                count += 1
+            read_counts[name] = count
+            backlog += numbers[count:]
+        self._context.work.spent_us += len(backlog) // MESSAGES_PER_US
+        return backlog
+
     def _kept_and_read(
-        self, task: Task, read_counts: Sequence[task_pb2.ReadCount]
+        self, children: Sequence[int], read_counts: dict[str, int]
     ) -> tuple[list[Task], list[Task]]:
         """Returns the signals and messages that stay for the next round, and the other messages."""
-        left = {each.mailbox: each.count for each in read_counts}
-        kept, read = list[Task](), list[Task]()
-        for child in filter(None, map(self._store.numbered, self._store.children.current(task))):
+        left, kept, read = dict(read_counts), list[Task](), list[Task]()
+        for child in filter(None, map(self._store.numbered, children)):
             if not (child.is_wait and child.result and child.key):
                 continue
             key = child.key[1]

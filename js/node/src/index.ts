@@ -14,7 +14,7 @@ import { type ServeOptions, serve } from "./worker.js";
 
 export type { Handler, Job } from "./attempt.js";
 export { Fail, GaiaError, Retry, TaskError } from "./errors.js";
-export type { MessageOptions } from "./requests.js";
+export type { AskOptions, MessageOptions } from "./requests.js";
 export type { OpenWait, TaskStatus } from "./status.js";
 export type {
   AlertEvent,
@@ -53,7 +53,8 @@ export interface Gaia {
   ): Promise<Task<Result>>;
   /**
    * Returns the task with this key, whatever its data, or else enqueues one. A completed or
-   * cancelled task is replaced. A failed one keeps the key until it is requeued. Throws
+   * cancelled task is replaced. A failed one keeps the key, unless a Python worker could not decode
+   * its first data. Another `account` applies from the task's next claim. Throws
    * `ALREADY_EXISTS` if the key's task has another type, or lacks the given `studentId`.
    */
   ensure<Result = unknown>(

@@ -5,6 +5,7 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { CallOptions } from "./cluster.js";
 import { MAX_DELAY_MS, TaskError } from "./errors.js";
 import { type Task, TaskState } from "./gen/gaia/task/v1/task_pb.js";
+import { type TaskHeaders, withTraceContext } from "./headers.js";
 import { checkInteger, checkNumber, encode, withSortedKeys } from "./values.js";
 
 const RETRY_FOR_MS = 30_000;
@@ -20,6 +21,7 @@ export const TASK_OPTIONS = [
   "fairKey",
   "account",
   "studentId",
+  "headers",
   "signal",
 ] satisfies (keyof EnqueueOptions)[];
 
@@ -49,6 +51,8 @@ export interface EnqueueOptions extends Abortable {
   account?: string;
   /** The student whose data the task holds. It is exported and deleted with that student. */
   studentId?: string;
+  /** Up to 8 short texts for `job.headers`. The current OpenTelemetry context is added. */
+  headers?: TaskHeaders;
   // TypeScript checks only literals for unknown keys. These are the usual options of other queues.
   /** @deprecated There is no such option; use `delayMs`. */
   delay?: never;
@@ -61,6 +65,11 @@ export interface EnqueueOptions extends Abortable {
 export interface MessageOptions extends Abortable {
   /** A mailbox takes each id once, which makes a repeated call safe. The default is a new one. */
   messageId?: string;
+}
+
+export interface AskOptions extends MessageOptions {
+  /** The reply gets them, with the flow's headers and the current OpenTelemetry context. */
+  headers?: TaskHeaders;
 }
 
 /** Returns the options of one call, which gives up after 30 s of failures. */
@@ -99,6 +108,7 @@ export function newTask(taskType: string, data: unknown, options: EnqueueOptions
     fairKey,
     account,
     studentId,
+    headers: withTraceContext(options.headers),
     requestId: randomUUID(),
   };
 }

@@ -61,6 +61,22 @@ describe("a dialog", { concurrency: true }, () => {
     await assert.rejects(gaia.state("chat", key), { name: "TaskError", message: /a bug/ });
     assert.equal((await gaia.ensure("chat", key, [])).id, chat.id);
     await assert.rejects(say(chat, "ice"), NO_REPLY);
+    await chat.cancel();
+    assert.notEqual((await gaia.ensure("chat", key, [])).id, chat.id);
+  });
+
+  it("resumes after an accident, and gets another account", async () => {
+    const { key, chat } = await newChat();
+    await say(chat, "outage");
+    await assert.rejects(gaia.state("chat", key), { name: "TaskError", message: /no money/ });
+    await gaia.ensure("chat", key, [], { account: "lab" });
+    assert.equal(await say(chat, "account"), "About lab");
+  });
+
+  it("replaces a flow whose first data did not fit", async () => {
+    const key = randomUUID();
+    await assert.rejects(say(await gaia.ensure("chat", key), "ice"), /payload does not fit/);
+    assert.equal(await say(await gaia.ensure("chat", key, []), "ice"), "About ice");
   });
 
   it("keeps the message of a caller that leaves", async () => {

@@ -1,4 +1,7 @@
-"""A student who asks a chat, and two workers. See tests/state/tasks/test_dialogs.py, 1 to 4."""
+"""A student who asks a chat, and two workers. Each run has another prompt, and some fail.
+
+See tests/state/tasks/test_dialogs.py, 1 to 4, and test_chats.py beside it, 1 to 3.
+"""
 
 import asyncio
 from functools import partial
@@ -7,10 +10,10 @@ from itertools import count
 from gaia.task.v1.task_pb2 import AskRequest
 
 from gaia_grpc.app import App, Dialog
-from gaia_grpc.client import JSON, Retry, Worker, current_job
+from gaia_grpc.client import JSON, Fail, Retry, Worker, current_job
 from gaia_grpc.client._tasks import _dialogs
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
-from gaia_grpc.state.base.commands import DIALOGS_LEVEL
+from gaia_grpc.state.base.commands import CHATS_LEVEL
 from tests.chaos.queue_controls import retried
 from tests.sim.system.flow_users import OPTIONS
 from tests.sim.system.task_users import PREFIX
@@ -28,7 +31,7 @@ class Dialogs:
         self._app = app = App()
         self._chat = app.flow(PREFIX + "dialog")(self._converse)
         self._reply = app.task(PREFIX + "reply")(self._answer)
-        self._claims = set()
+        self._claims, self._poison = set(), set()
         self._answers = {}
         """Those that the student has got, by flow."""
         self._student = world.add_user("dialog-app", self._study())
@@ -38,7 +41,7 @@ class Dialogs:
     def _has_dialogs(self):
         """Each peer refuses the calls until it has applied the level."""
         levels = [own.feature_level for peer in self._world.peers if (own := peer.status())]
-        return len(levels) == len(self._world.peers) and min(levels) >= DIALOGS_LEVEL
+        return len(levels) == len(self._world.peers) and min(levels) >= CHATS_LEVEL
 
     def _may_forget(self):
         """A full queue evicts replies, and with them the ids of their questions."""
@@ -54,9 +57,26 @@ class Dialogs:
                     return
                 with world.progress.of(PROGRESS, "dialog"):
                     try:
+                        if draw.random() < 0.3 and not self._may_forget():
+                            await self._meet_a_bug(client, f"p{number}", f"q{number}")
                         await self._take_turn(client, f"q{number}")
                     except NotFoundError:
                         world.expect(self._may_forget(), f"the reply to q{number} is gone")
+
+    async def _meet_a_bug(self, client, poison, question):
+        """The chat fails at a message, until a fix and the next question resume it."""
+        world, tokens = self._world, []
+        self._poison.add(poison)
+        for _ in range(2):
+            flow_id = await self._ask(client, poison)
+            tokens.append((await retried(partial(client.tasks.get, flow_id))).task.claim_token)
+        world.expect(tokens[0] == tokens[1], f"the repeated {poison} has run {flow_id} again")
+        self._poison.clear()
+        later_id, reply_id = await self._ask(client, question), await self._ask(client, poison)
+        world.expect(reply_id < later_id, f"{question} was answered before {poison}")
+        answer = await retried(partial(client.tasks.result, reply_id, codec=JSON))
+        self._answers.setdefault(flow_id, []).append(answer)
+        world.timeline.counts["resumed chats"] += 1
 
     async def _take_turn(self, client, question):
         world, counts = self._world, self._world.timeline.counts
@@ -86,7 +106,7 @@ class Dialogs:
             await retried(partial(client.tasks.wait, other))
 
     async def _ask(self, client, question):
-        """Returns the id of the reply. Only a chat that has ended may refuse."""
+        """Returns the id of the reply, or that of the chat which a poison has failed."""
         spec = self._chat.spec([], idempotency_key="ana", **OPTIONS)
         request = AskRequest(mailbox=TUTOR.name, message_id=question, value=JSON.encode(question))
         while True:
@@ -98,6 +118,8 @@ class Dialogs:
             try:
                 found = await retried(partial(_dialogs.ask, client.connection, request, None))
             except FailedPreconditionError as error:
+                if question in self._poison and error.metadata.get("state") == "FAILED":
+                    return flow.task_id
                 has_ended = error.metadata.get("state") == "COMPLETED"
                 self._world.expect(has_ended or self._may_forget(), f"{question}: {error}")
                 if not has_ended:
@@ -129,12 +151,15 @@ class Dialogs:
             turn = await TUTOR.next(timeout=IDLE_S + 10 * self._world.plan.step_s)
         except TimeoutError:
             return None
-        answer = await turn.reply(self._reply, turn.message, **OPTIONS)
+        if turn.message in self._poison:
+            raise Fail("a bad release", error_type="StepChanged")
+        prompt = f"prompt {current_job().claim_token}"
+        answer = await turn.reply(self._reply, [prompt, turn.message], **OPTIONS)
         return self._chat.continue_as_new([*answers, answer])
 
-    async def _answer(self, question: str) -> str:
+    async def _answer(self, texts: list[str]) -> str:
         self._note_claim()
-        words = [f"{question} ", f"by claim {current_job().claim_token}"]
+        words = [f"{texts[-1]} ", f"by claim {current_job().claim_token}"]
         for index, word in enumerate(words):
             current_job().write(word)
             await asyncio.sleep(self._draw.uniform(0, 0.4))

@@ -121,6 +121,7 @@ def test_chats_continue_as_new_while_peers_crash_and_messages_arrive():
 def test_each_question_gets_one_reply_while_peers_crash_and_workers_stop():
     counts = simulate(5, faults=["crash"], users=["dialogs"], seconds=20)
     assert_occurred(counts, "replies", "repeated questions", "restarted replies", "replaced chats")
+    assert_occurred(counts, "resumed chats")
 
 
 @pytest.mark.timeout(900)

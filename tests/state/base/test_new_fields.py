@@ -42,6 +42,7 @@ def without(name):
 def test_a_new_field_is_found_in_each_command_that_contains_its_message():
     assert additions(todays_files()) == []
     assert set(map(str, additions(without("TaskHeader.value")))) == {
+        "ask.headers.value",
         "enqueue_tasks.tasks.headers.value",
         "enqueue_child_tasks.tasks.headers.value",
         "put_schedule.task.headers.value",

@@ -3,6 +3,7 @@
 import pytest
 from gaia.access.v1.access_pb2 import ROLE_CALLER
 
+from gaia_grpc.state.base.commands import CHATS_LEVEL
 from gaia_grpc.state.tasks import dependencies
 from tests.state.access.school import OPERATOR, READER, School
 from tests.state.base.test_frozen import check_unchanged_by
@@ -146,13 +147,13 @@ def test_a_wait_closes_its_mailbox_only_when_its_time_runs_out(log, end):
 # --- the next flow of a key
 
 
+@pytest.mark.parametrize("level", [CHATS_LEVEL - 1, CHATS_LEVEL])
 @pytest.mark.parametrize(
-    ("before", "after", "is_known"),
-    [("", "ana", True), ("ana", "", True), ("ana", "ana", True), ("ana", "ben", False)],
+    ("before", "after"), [("", ""), ("", "ana"), ("ana", ""), ("ana", "ana"), ("ana", "ben")]
 )
-def test_the_next_flow_has_the_replies_unless_it_names_another_student(
-    log, before, after, is_known
-):
+def test_the_next_flow_has_the_replies_only_if_it_names_the_same_student(level, before, after):
+    log = DialogLog(level=level)
+    is_known = before == after or (level < CHATS_LEVEL and "" in (before, after))
     flow, message = asked(log, "1", student_id=before)
     reply = answer(log, flow, message)
     log.complete(flow)
@@ -215,15 +216,15 @@ def test_the_state_is_that_of_a_flow_of_the_named_type_and_school(log):
     assert not state_of(log, "oak", task_type="quiz").task_id
 
 
-def test_the_state_is_that_of_the_own_key_or_of_one_from_before_the_cluster_was_secure():
+def test_the_state_is_also_that_of_another_principal_or_from_before_the_cluster_was_secure():
     log = School()
     old = log.enqueue("flow", idempotency_key="old")
     log.secure()
     log.add("kim", OPERATOR)
-    log.enqueue("flow", idempotency_key="ana")
+    other = log.enqueue("flow", idempotency_key="ana")
     with log.caller("kim"):
         found = [state_of(log, idempotency_key=each).task_id for each in ("ana", "old")]
-    assert found == ["", old]
+    assert found == [other, old]
 
 
 def test_a_new_caller_of_the_same_name_does_not_get_the_state_of_the_old_one():

@@ -6,7 +6,7 @@ from tests.state.tasks.test_output import write
 from tests.state.tasks.test_rounds import RoundLog
 
 IDENTITY = {"number", "create_ms", "available_ms", "claim_token", "history", "share", "size_bytes"}
-OF_THE_ROUND = {"round", "round_ms", "read_scope", "children_after", "used_children"}
+OF_THE_ROUND = {"round", "round_ms", "read_scope", "children_after", "used_children", "idle_ms"}
 OF_THE_OUTPUT = {
     "output",
     "output_token",

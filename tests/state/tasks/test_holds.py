@@ -6,6 +6,7 @@ from collections import Counter
 import pytest
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.state.base.commands import HELD_LAST_LEVEL
 from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
@@ -63,6 +64,28 @@ def test_tasks_with_the_longest_delay_are_offered_in_six_batches_a_minute():
         log.advance(1_000)
     batches = [count for second, count in offers.items() if second >= 240]
     assert (sum(batches), len(batches) <= 6, max(batches) < 20) == (60, True, True)
+
+
+@pytest.mark.parametrize("level", [HELD_LAST_LEVEL - 1, HELD_LAST_LEVEL])
+@pytest.mark.parametrize("fair_key", ["", "5b"])
+@pytest.mark.parametrize("is_child", [False, True])
+def test_a_held_task_does_not_overtake_one_that_has_waited_longer(level, fair_key, is_child):
+    log, worker, _ = begin(level=level)
+    [task] = log.claim(worker)
+    if is_child:
+        child = {"task_type": "chat", "idempotency_key": "reply"}
+        log.do(enqueue_child_tasks=log.held(task, tasks=[child]))
+        log.do(release_task=log.held(task, wait_for_children=True))
+        log.advance(600_000)  # the parent has aged
+        [task] = log.claim(worker)
+    hold(log, task)
+    older = log.enqueue("essay", fair_key=fair_key)
+    log.advance(delay_ms(log, task.task_id))
+    newer = log.enqueue("essay")
+    check_equal(log.machine, twin := restored(whole(log.machine)))
+    log.machine = twin
+    first = [older, task.task_id] if level >= HELD_LAST_LEVEL else [task.task_id, older]
+    assert [each.task_id for each in log.claim(worker, 3)] == [*first, newer]
 
 
 def test_a_hold_ends_with_an_attempt_that_fits_and_the_next_one_begins_anew():

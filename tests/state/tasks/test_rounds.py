@@ -5,7 +5,7 @@ from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.task_parts import PARENT_ENDED, ROUND_MS, message_key
-from gaia_grpc.state.base.commands import FEATURE_LEVEL, TASK_SCHOOL_LEVEL
+from gaia_grpc.state.base.commands import CHATS_LEVEL, FEATURE_LEVEL, TASK_SCHOOL_LEVEL
 from gaia_grpc.state.tasks import dependencies, enqueue, rounds, signals
 from gaia_grpc.state.tasks.memory import task_bytes
 from gaia_grpc.state.tasks.record import task_number_of
@@ -201,9 +201,9 @@ def test_a_task_whose_key_is_from_before_schools_is_no_read_message():
 
 
 @pytest.mark.parametrize("read_count", [0, 3])
-def test_read_and_carried_messages_count_as_work_of_the_entry(read_count):
+def test_messages_whose_keys_move_count_as_work_of_the_entry(read_count):
     def work_of_ending_us(message_count):
-        log = RoundLog()
+        log = RoundLog(level=FEATURE_LEVEL if read_count else CHATS_LEVEL - 1)
         flow = log.begin()
         for number in range(message_count):
             log.post(flow.task_id, f"m{number}")

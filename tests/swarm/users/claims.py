@@ -149,6 +149,7 @@ class Claims(Names):
 
     def ReleaseTask(self):
         options = {"usage": self.usage, "pause": self.pause, "hold_reason": self.hold_reason}
+        options["unfit_signal"] = lambda: self.pick("signal", ("g", "h", "chat"))
         return self.with_claim("ReleaseTask", lambda _: self.options("release", **options))
 
     def after_CompleteTask(self, request, response):

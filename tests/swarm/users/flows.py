@@ -65,6 +65,7 @@ class Flows(Names):
                 fields["read_count"] = self.pick("read", (0, 0, 1, 2, 3), (2_000,))
                 fields["wait_index"] = self.pick("wait_index", (0, 0, 1, 2), (10_000,))
                 fields["close"] = self.may("close")
+                fields["has_message"] = self.may("has_message")
                 if (sent := self.messages.get(task.task_id)) and self.draw.random() < 0.8:
                     fields["mailbox"] = self.one(sent)
                     fields["read_count"] = self.draw.randint(0, sent.count(fields["mailbox"]))
@@ -124,8 +125,12 @@ class Flows(Names):
             "mailbox": self.pick("mailbox", ("chat", "chat", "g")),
             "message_id": str(self.draw.randrange(6)),
             "value": self.data("value", 64 << 10) or b"1",
-            **self.options("ask", wait=lambda: {"seconds": 1}),
+            **self.options("ask", wait=lambda: {"seconds": 1}, headers=self.ask_headers),
         }
+
+    def ask_headers(self):
+        keys = self.distinct(lambda: self.pick("header", ("traceparent", "lang")))
+        return [{"key": key, "value": self.text("header value", 512)} for key in keys]
 
     def after_Ask(self, request, response):
         self.after_SendSignal(request, response)
@@ -136,6 +141,7 @@ class Flows(Names):
             ids = [each.task_id for each in found if each.idempotency_key.endswith(MESSAGE_SUFFIX)]
             key = self.child_key() if self.draw.random() < 0.8 else ""
             link = {"message_task_id": self.one(ids, task.task_id), "idempotency_key": key}
+            link |= self.options("reply", error=self.hold_reason)
             return {"tasks": [self.child(key)] if key else [], "reply_to": [link]}
 
         return self.with_claim("EnqueueChildTasks", make)

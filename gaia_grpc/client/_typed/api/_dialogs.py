@@ -37,7 +37,8 @@ class Turn[T, R]:
     ) -> R | TaskOutcomeError:
         """Runs one child, whose handle the sender gets. Returns its result or error, like `map`.
 
-        A turn has one reply. If its round ends without one, the sender gets `NO_REPLY`.
+        A turn has one reply: a later run gets the first one, whatever its task and argument. If the
+        round ends without one, the sender gets `NO_REPLY`.
         """
         if (run := current_run.get()) is None or run.children is None:
             raise misuse(WAIT_IS_MISPLACED)
@@ -68,18 +69,22 @@ class Dialog[T, R](Channel[T]):
     async def next(self, *, timeout: Seconds) -> Turn[T, R]:
         """In a flow, returns the oldest unread message. The wait uses no worker.
 
-        It skips a message of another type, whose sender gets `NO_REPLY`.
+        It skips a message of another type, whose sender gets `NO_REPLY` with the cause.
 
         Raises:
             TimeoutError: none came in time. A later call gets those that come later.
             TaskCancelledError: an operator has cancelled the wait.
         """
+        if self._is_global and (run := current_run.get()) and run.mailboxes:
+            run.mailboxes.dialog = self.name
         while True:
             found, readers = await next_message(self.name, timeout, self._decode, close=False)
+            if found.result and found.last_error and readers.has_read_on(self.name):
+                continue  # an earlier run has skipped it, even if today's code could read it
             index = readers.read_counts[self.name] - 1
             try:
                 value = self._value_of(found, "", f"the dialog {self.name} got no message in time")
-            except UndecodableError:
-                readers.decline(self.name, found)
+            except UndecodableError as error:
+                readers.decline(self.name, found, error.message)
             else:
                 return Turn(value, f"{self.name}/{index}/reply", found.task_id)

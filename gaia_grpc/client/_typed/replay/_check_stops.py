@@ -13,7 +13,7 @@ from gaia_grpc.client._typed.replay._fit import Fit
 from gaia_grpc.client._typed.replay._open_waits import OpenWaits
 from gaia_grpc.client._typed.replay._order import Call, Order
 from gaia_grpc.client._typed.stand_ins._dry_run import DryChildren
-from gaia_grpc.client._typed.waits._children import is_message
+from gaia_grpc.client._typed.waits._messages import is_message
 from gaia_grpc.client.jobs import Fail, _Suspend
 from gaia_grpc.errors import UndecodableError
 

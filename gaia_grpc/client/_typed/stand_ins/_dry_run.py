@@ -24,7 +24,7 @@ class DryClaim(LocalClaim):
 class DryChildren(Children):
     """The children stay as they were read. So a new one never ends, and neither does a new step."""
 
-    is_dry = True
+    is_dry, may_omit_messages = True, False
 
     def __init__(
         self, claim: DryClaim, children: list[Task], read_payload: Callable[[str], Awaitable[bytes]]
@@ -83,7 +83,7 @@ class DryChildren(Children):
     async def add_wait(self, wait: Wait, duration_s: float) -> None:
         pass
 
-    def decline(self, message: Task) -> None:
+    def decline(self, messages: Sequence[Task], error: str) -> None:
         pass
 
     def cancel(self, group: str) -> None:

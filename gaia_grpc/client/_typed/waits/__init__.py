@@ -2,6 +2,7 @@
 
 _children.py   starts and cancels the children of a flow, and reads their outcomes
 _requests.py   keeps the order of those requests, and merges those of concurrent calls
+_messages.py   the messages among those children, and the backlog that a run leaves out
 _mailboxes.py  how far a run has read each mailbox
 _limits.py     warns before a flow reaches a limit
 _timers.py     finds the timers of asyncio around a wait, and I/O beside it

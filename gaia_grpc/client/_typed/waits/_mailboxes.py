@@ -9,6 +9,8 @@ from collections import defaultdict
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import Any
+from weakref import WeakSet
 
 from gaia.task.v1.task_pb2 import TASK_STATE_COMPLETED, Task
 
@@ -19,7 +21,11 @@ from gaia_grpc.common.task_parts import MAX_MAILBOX_BYTES, MAX_MESSAGES
 from gaia_grpc.errors import GaiaError
 
 UNREAD = "flow %s ends without having read %d of its messages"
+NO_DIALOG = "its worker has no dialog %s; the flow reads %s"
 LAST_WAIT_S = 0.001
+
+declared_channels: WeakSet[Any] = WeakSet()
+"""The signals, mailboxes and dialogs of this program."""
 
 
 @dataclass
@@ -51,6 +57,8 @@ class MailboxReaders:
         self._positions: defaultdict[str, _Position] = defaultdict(_Position)
         self.sent_ms: list[int] = []
         """When each message that `next` has returned was sent."""
+        self.dialog: str | None = None
+        """A dialog that this run has read, and that its program has declared outside all tasks."""
         self._signals: dict[str, tuple[int, int]] = {}
 
     def note_signal(self, name: str, read_before: int, wait: Task) -> None:
@@ -91,11 +99,26 @@ class MailboxReaders:
             position.has_timed_out = not found.result and found.state == TASK_STATE_COMPLETED
             return found
 
-    def decline(self, mailbox: str, message: Task) -> None:
-        """Gives no reply to the message that was just read, unless an earlier run has done so."""
+    def has_read_on(self, mailbox: str) -> bool:
+        """Returns whether an earlier run has waited for the message after the one just read."""
         following = Wait(mailbox=mailbox, read_count=self._positions[mailbox].read_count)
-        if self._children.with_key(following.key) is None:
-            self._children.decline(message)
+        return self._children.with_key(following.key) is not None
+
+    def decline(self, mailbox: str, message: Task, error: str) -> None:
+        """Gives no reply to the message that was just read, unless an earlier run has done so."""
+        if not self.has_read_on(mailbox):
+            self._children.decline([message], error)
+
+    async def decline_unknown(self) -> None:
+        """Gives no reply to the messages for a name that this program does not declare."""
+        children = self._children
+        for name in sorted(children.messages.by_mailbox.keys() - self._positions.keys()):
+            if self.dialog is None or any(each.name == name for each in list(declared_channels)):
+                continue
+            count = len(children.messages.by_mailbox[name])
+            await children.read_backlog_for(Wait(mailbox=name, read_count=count))
+            if new := [each for each in children.messages.by_mailbox[name] if not each.last_error]:
+                children.decline(new, NO_DIALOG % (name, self.dialog))
 
     def _warn_if_new(self, wait: Wait) -> None:
         """Warns that the mailbox is nearly full, but only in the run that adds this wait.

@@ -1,10 +1,12 @@
 """Sends a flow's requests about its children in order, and merges those of concurrent calls."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
+
+from gaia.task.v1.task_pb2 import NewTask
 
 from gaia_grpc.client.attempts import discard_outcome
 from gaia_grpc.errors import GaiaError
@@ -12,6 +14,15 @@ from gaia_grpc.errors import GaiaError
 MAX_BATCH_TASKS = 200
 MAX_BATCH_BYTES = 256 << 10
 type _Start[T] = Callable[[Sequence[T]], Awaitable[object]]
+
+
+def batches(specs: Sequence[NewTask]) -> Iterator[Sequence[NewTask]]:
+    start = size_bytes = 0
+    for end, spec in enumerate(specs, 1):
+        size_bytes += spec.ByteSize()
+        if end in (start + MAX_BATCH_TASKS, len(specs)) or size_bytes >= MAX_BATCH_BYTES:
+            yield specs[start:end]
+            start, size_bytes = end, 0
 
 
 @dataclass

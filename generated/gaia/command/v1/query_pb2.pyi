@@ -734,6 +734,7 @@ class ReplyQuery(_message.Message):
     MAILBOX_FIELD_NUMBER: _builtins.int
     MESSAGE_ID_FIELD_NUMBER: _builtins.int
     ASKED_INDEX_FIELD_NUMBER: _builtins.int
+    REPEATED_VALUE_FIELD_NUMBER: _builtins.int
     task_id: _builtins.str
     """The flow."""
     mailbox: _builtins.str
@@ -742,6 +743,8 @@ class ReplyQuery(_message.Message):
     """Id of the message."""
     asked_index: _builtins.int
     """Index of the entry that has stored the message. A peer that is behind it finds nothing yet."""
+    repeated_value: _builtins.bytes
+    """If set, it finds nothing unless an Ask with this value would change nothing, and succeed."""
     def __init__(
         self,
         *,
@@ -749,10 +752,11 @@ class ReplyQuery(_message.Message):
         mailbox: _builtins.str = ...,
         message_id: _builtins.str = ...,
         asked_index: _builtins.int = ...,
+        repeated_value: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked_index", b"asked_index", "mailbox", b"mailbox", "message_id", b"message_id", "task_id", b"task_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked_index", b"asked_index", "mailbox", b"mailbox", "message_id", b"message_id", "repeated_value", b"repeated_value", "task_id", b"task_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -215,7 +215,9 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     ERROR_REASON_TOO_MANY_BUDGETS: _ErrorReason.ValueType  # 82
     """RESOURCE_EXHAUSTED: there are 10,000 budgets."""
     ERROR_REASON_OTHER_ACCOUNT: _ErrorReason.ValueType  # 83
-    """PERMISSION_DENIED: a call for one school names another account."""
+    """PERMISSION_DENIED: a call for one school names another account, or `ensure` would take a
+    task out of its school.
+    """
     ERROR_REASON_SET_CLOSED: _ErrorReason.ValueType  # 100
     """FAILED_PRECONDITION: the set takes no more answers."""
     ERROR_REASON_SET_CHANGED: _ErrorReason.ValueType  # 101
@@ -293,6 +295,10 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     ERROR_REASON_MAILBOX_FULL: _ErrorReason.ValueType  # 140
     """RESOURCE_EXHAUSTED: the mailbox has taken 2,000 messages or 4 MiB. A retry helps only after the
     task has continued as new.
+    """
+    ERROR_REASON_SIGNAL_IN_USE: _ErrorReason.ValueType  # 141
+    """RESOURCE_EXHAUSTED: a worker is trying the value for which the task was held, so it can't be
+    replaced at this moment.
     """
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
@@ -459,7 +465,9 @@ ERROR_REASON_LIMIT_IN_USE: ErrorReason.ValueType  # 81
 ERROR_REASON_TOO_MANY_BUDGETS: ErrorReason.ValueType  # 82
 """RESOURCE_EXHAUSTED: there are 10,000 budgets."""
 ERROR_REASON_OTHER_ACCOUNT: ErrorReason.ValueType  # 83
-"""PERMISSION_DENIED: a call for one school names another account."""
+"""PERMISSION_DENIED: a call for one school names another account, or `ensure` would take a
+task out of its school.
+"""
 ERROR_REASON_SET_CLOSED: ErrorReason.ValueType  # 100
 """FAILED_PRECONDITION: the set takes no more answers."""
 ERROR_REASON_SET_CHANGED: ErrorReason.ValueType  # 101
@@ -537,6 +545,10 @@ ERROR_REASON_TASK_FINISHED: ErrorReason.ValueType  # 139
 ERROR_REASON_MAILBOX_FULL: ErrorReason.ValueType  # 140
 """RESOURCE_EXHAUSTED: the mailbox has taken 2,000 messages or 4 MiB. A retry helps only after the
 task has continued as new.
+"""
+ERROR_REASON_SIGNAL_IN_USE: ErrorReason.ValueType  # 141
+"""RESOURCE_EXHAUSTED: a worker is trying the value for which the task was held, so it can't be
+replaced at this moment.
 """
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 

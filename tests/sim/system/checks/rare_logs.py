@@ -130,6 +130,18 @@ def dialogs():
     return log
 
 
+def troubled_chat():
+    log, chat = Log(), {"task_type": "chat", "idempotency_key": "ana"}
+    session = _worker(log, "w")
+    log.do(enqueue_tasks={"tasks": [chat], "ensure": True})
+    held = log.held(_take(log, session, "chat"))
+    log.do(release_task=held | {"hold_reason": "unfit", "unfit_signal": "verdict"})
+    log.do(enqueue_tasks={"tasks": [chat | {"account": "lab"}], "ensure": True})
+    log.advance(1_000)
+    log.fail(_take(log, session, "chat"), permanent=True, error_type="BudgetSpent")
+    return log
+
+
 def woken_behind_a_backlog():
     log = Log()
     session, flow = _worker(log, "w"), log.enqueue("flow")
@@ -385,6 +397,7 @@ def deleted_student():
 RARE_LOGS = (
     *(attempts, evictions, flows, conversations, rounds, limits, calls, schedules),
     dialogs,
+    troubled_chat,
     woken_behind_a_backlog,
     deleted_student,
     *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),
