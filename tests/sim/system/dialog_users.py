@@ -16,6 +16,7 @@ from gaia_grpc.errors import FailedPreconditionError, NotFoundError
 from gaia_grpc.state.base.commands import CHATS_LEVEL
 from tests.chaos.queue_controls import retried
 from tests.sim.system.flow_users import OPTIONS
+from tests.sim.system.kernel import KERNEL
 from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import SCHOOLS, until
 
@@ -141,7 +142,10 @@ class Dialogs:
             while not self._student.done():
                 worker = Worker(client, name=name, concurrency=2, name_wait=60, grace=0)
                 await self._app.register(worker)
+                began_s = KERNEL.now
                 await retried(worker.start)
+                # After a stop without a quorum, the name stays taken until its session fails.
+                self._world.progress.extend(PROGRESS, "dialog", KERNEL.now - began_s)
                 await until(lambda: self._student.done() or self._draw.random() < 0.05, 1)
                 await worker.stop()
 
