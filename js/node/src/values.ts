@@ -17,8 +17,20 @@ function rejectLosses(this: Record<string, unknown>, key: string, value: unknown
   throw new TypeError(`JSON has no ${name}${place}`);
 }
 
+/** TypeScript's library lacks these. */
+const exactJson = JSON as JSON & {
+  rawJSON(text: string): object;
+  isRawJSON(value: unknown): boolean;
+};
+
+/** A number would round a long integer. */
+function keepDigits(_key: string, value: unknown, context?: { source?: string }): unknown {
+  return typeof value === "number" && context?.source ? exactJson.rawJSON(context.source) : value;
+}
+
 function sortKeys(_key: string, value: unknown): unknown {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  if (exactJson.isRawJSON(value)) return value;
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
@@ -30,7 +42,7 @@ export function encode(value: unknown): Uint8Array {
 
 /** Returns the same JSON with the keys of each object in a fixed order. */
 export function withSortedKeys(json: Uint8Array): Uint8Array {
-  return Buffer.from(JSON.stringify(JSON.parse(new TextDecoder().decode(json)), sortKeys));
+  return Buffer.from(JSON.stringify(JSON.parse(new TextDecoder().decode(json), keepDigits), sortKeys));
 }
 
 /** Whether valid JSON has an integer that JavaScript would write with other digits. */

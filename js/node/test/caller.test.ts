@@ -32,6 +32,15 @@ describe("a caller", { concurrency: true }, () => {
     );
   });
 
+  it("has keys that tell long integers apart", async () => {
+    const options = { idempotencyKey: randomUUID() };
+    const { rawJSON } = JSON as JSON & { rawJSON(text: string): object };
+    await gaia.enqueue("idle", { id: rawJSON("9007199254740992") }, options);
+    await assert.rejects(gaia.enqueue("idle", { id: rawJSON("9007199254740993") }, options), {
+      reason: "IDEMPOTENCY_KEY_REUSED",
+    });
+  });
+
   it("has keys that ignore the order of an object, which the handler still gets", async () => {
     const options = { idempotencyKey: randomUUID() };
     const { id } = await gaia.enqueue("idle", { b: 1, a: 2 }, options);
