@@ -201,7 +201,7 @@ def test_a_value_just_below_the_limit_of_nesting_arrives(way):
 
 @pytest.mark.parametrize("way", [as_argument, as_result])
 def test_a_value_that_its_own_annotation_can_not_read_is_refused(way):
-    with pytest.raises(InvalidArgumentError, match=r"field: Field required.*aliases"):
+    with pytest.raises(InvalidArgumentError, match=r"field: Field required.*use `alias`"):
         way(*model(int, Field(serialization_alias="f"), field=1))
 
 
