@@ -6,6 +6,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.task_parts import (
     MAX_CHILDREN,
+    MAX_RAISED_CHILDREN,
     MAX_STEPS_BYTES,
     MAX_TRACEBACK_CHARACTERS,
     WAIT_TYPE,
@@ -50,6 +51,7 @@ FAILURE: Rules = {
     # Python names the cause at the end, and most other languages at the start.
     "traceback": prose(MAX_TRACEBACK_CHARACTERS, lines=True, keeps_end=True),
     "usage": USAGE,
+    "raised": Part({"child_ids": each(required_id, MAX_RAISED_CHILDREN)}),
 }
 FILTER: Rules = {"state": enum(task_pb2.TaskState.values()), "task_type": _listed_type}
 TIMESTAMP = Part({"seconds": whole(0, 253_402_300_799), "nanos": whole(0, 999_999_999)})

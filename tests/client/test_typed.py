@@ -112,7 +112,7 @@ async def test_a_second_local_run_is_a_retry():
     assert await grade.local("ice", store) == await grade.local("ice", store) == Essay(Text="ice")
     assert (calls, store["output"]) == (["ice"], "ice")
     read.__annotations__ = {"return": Scan}
-    with pytest.raises(Fail, match=r"step 'read'.*--from-start"):
+    with pytest.raises(Fail, match=r"step 'read'.*read the stored value again, and requeue"):
         await grade.local("ice", store)
 
 

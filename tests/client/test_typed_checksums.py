@@ -83,45 +83,6 @@ async def test_a_stored_step_may_get_a_further_argument():
     assert (await attempt(partial(body, "ana", "large"), flow.store), flow.calls) == ("ana", [])
 
 
-def reply(history=None) -> str:
-    if history is not None:
-        history.append("reply")
-    return "reply"
-
-
-@pytest.mark.parametrize("arguments", [[], [None]], ids=["removed", "None"])
-async def test_a_deployment_may_take_away_the_argument_that_a_step_has_changed(arguments):
-    async def body(arguments):
-        await step("reply", reply, *arguments)
-        await sleep("pause", 1)
-        return await step("mark", flow.mark, "ana", None)
-
-    await (flow := Flow()).begin(partial(body, [[]]))
-    assert await attempt(partial(body, arguments), flow.store) == "ana"
-
-
-async def test_a_function_may_repeat_the_change_of_a_stored_step():
-    async def body():
-        text = await step("reply", reply, history := [])
-        history[:] = [text]
-        await sleep("pause", 1)
-        return await step("copy", list, history)
-
-    assert await attempt(body) == ["reply"]
-
-
-async def test_a_function_may_undo_the_change_of_a_step_before_the_next_one():
-    async def body():
-        await step("reply", reply, history := [])
-        history.clear()
-        await step("mark", flow.mark, "ana", history, uuid4())
-        await sleep("pause", 1)
-
-    flow = Flow()
-    await attempt(body)
-    assert flow.calls == ["ana"]
-
-
 @in_virtual_time
 async def test_a_list_that_only_a_branch_has_changed_may_be_emptied_and_used_again():
     async def ask(name, delay_s, history):

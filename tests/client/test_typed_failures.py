@@ -68,7 +68,7 @@ async def test_a_task_that_has_undone_a_step_fails_and_a_requeue_repeats_nothing
         return partial(in_branch, own) if name in branches else own
 
     services, store = Services(pay=1), {}
-    text = "no retry, since 'undo' has followed the failure of 'pay'.*retrying.*Retry from error"
+    text = "no retry, since 'undo' has followed the failure of 'pay'.*Retry from error.*from_start"
     for _ in range(2):
         with pytest.raises(Fail, match=text) as raised:
             await attempt(partial(shape, call("pay"), call("undo")), store)

@@ -457,20 +457,6 @@ async def test_steps_outside_a_loop_may_change_their_constants_unless_they_swap(
         await attempt(partial(body, *models.split()), flow.store)
 
 
-@pytest.mark.parametrize("place", ["a stored step", "a new step"])
-async def test_a_step_may_not_get_an_argument_that_lacks_the_change_of_a_stored_step(place):
-    async def body(is_bound=False):
-        await step("reply", list.append, history := [], "reply")
-        if place == "a new step":
-            await sleep("pause", 1)
-        await (step("count", partial(len, history)) if is_bound else step("count", len, history))
-        await sleep("end", 1)
-
-    with pytest.raises(Fail, match=r"'count' gets an argument without the change that.*'reply'"):
-        await attempt(body, store := {})
-    await attempt(partial(body, True), store)
-
-
 async def test_a_branch_may_change_the_argument_of_a_step_that_is_running():
     async def ask(name, delay_s):
         history.append(await step(name, lambda *_: asyncio.sleep(delay_s, name), history))

@@ -17,7 +17,7 @@ from gaia_grpc.client.jobs import _Suspend, held_claim_of
 from tests.client.test_typed_changed_programs import without_marks
 from tests.client.test_typed_holds import Flow
 from tests.client.test_typed_second_runs import inbox, run_once
-from tests.client.test_typed_waits import DAY, attempt
+from tests.client.test_typed_waits import DAY, attempt, wait_for_io
 from tests.support.virtual_time import in_virtual_time
 
 branches = set()
@@ -75,7 +75,7 @@ async def test_a_running_step_finishes_during_a_hold_and_does_not_end_it():
     async def body(name):
         in_background(partial(step, "picture", asyncio.sleep, 2))
         in_background(partial(step, "agent", agent))
-        await asyncio.sleep(0.5)
+        await wait_for_io(0.5)
         await step(name, int)
         await asyncio.sleep(200)
 
@@ -89,9 +89,9 @@ async def test_a_running_step_finishes_during_a_hold_and_does_not_end_it():
 @pytest.mark.parametrize("call", ["mail", "map:mail"])
 @in_virtual_time
 async def test_a_hold_stops_a_branch_that_is_about_to_begin_its_work(monkeypatch, call):
-    async def slow_store(claim, data, offset, real=LocalClaim.store_steps):
+    async def slow_store(claim, *steps, real=LocalClaim.store_steps):
         await asyncio.sleep(1)
-        await real(claim, data, offset)
+        await real(claim, *steps)
 
     async def body():
         in_background(partial(patched, "mail"), flow.sequence(call))

@@ -17,7 +17,7 @@ from tests.client.test_typed_changed_programs import without_marks
 from tests.client.test_typed_holds import Flow
 from tests.client.test_typed_replay_paths import in_background, interrupt, lines_of, store_lines
 from tests.client.test_typed_second_times import Services
-from tests.client.test_typed_waits import DAY, attempt, chain, child, race, verdict
+from tests.client.test_typed_waits import DAY, attempt, chain, child, race, verdict, wait_for_io
 from tests.support.virtual_time import in_virtual_time
 
 
@@ -54,7 +54,7 @@ async def test_a_step_that_was_allowed_to_begin_is_not_held_at_a_step_inside_it(
 
     async def body():
         added = asyncio.create_task(step("agent", agent))
-        await asyncio.sleep(1)
+        await wait_for_io(1)
         await added
         await flow.sequence("a sleep:w")()
 
@@ -422,7 +422,7 @@ async def test_only_the_function_gives_up_a_patch_by_a_step_that_begins_during_a
         await in_background(partial(patched, "p"), partial(step, "check", asyncio.sleep, 60))
 
     async def old():
-        in_background(1, partial(step, "picture", int))
+        in_background(partial(wait_for_io, 1), partial(step, "picture", int))
         publish = partial(step, "publish", asyncio.sleep, 60)
         if caller == "a step":
             publish = partial(step, "agent", chain, partial(asyncio.sleep, 5), publish)

@@ -186,15 +186,6 @@ async def test_a_replay_takes_no_other_branch_after_an_error_class_was_renamed()
     assert (raised.value.error_type, branches) == ("StepChanged", ["invoice"])
 
 
-async def test_changes_to_the_arguments_of_a_step_are_not_replayed():
-    async def body():
-        await step("reply", list.append, history := [], "reply")
-        await stamp.map("wait", [None])
-        return history
-
-    assert await attempt(body) == []
-
-
 class Steps:
     """Each of the `flaky` steps fails in its first call."""
 

@@ -15,7 +15,7 @@ from gaia_grpc.client._typed.replay._journal import Entry, Kind, failures_to_rep
 from gaia_grpc.client._typed.stand_ins import _local
 from gaia_grpc.client._typed.waits import _mailboxes
 from gaia_grpc.client.jobs import Fail, Release, Retry, _Suspend
-from tests.client.test_typed_waits import DAY, attempt, child, race, verdict
+from tests.client.test_typed_waits import DAY, attempt, child, race, verdict, wait_for_io
 from tests.support.unchanged_flows import _flows_keep_fitting  # noqa: F401 - a fixture
 from tests.support.virtual_time import in_virtual_time
 
@@ -425,7 +425,7 @@ async def test_of_the_steps_that_await_their_turn_as_a_run_ends_only_a_new_one_i
     async def body(names):
         calls = (inbox.next(timeout=DAY) if at == "message" else step(at, int) for at in names)
         background.extend(map(asyncio.create_task, calls))
-        await asyncio.sleep(0.5)
+        await wait_for_io(0.5)
         raise Retry
 
     store, background = {}, []
@@ -477,7 +477,7 @@ async def test_a_timeout_does_not_take_an_outcome_that_only_waits_for_the_replay
 
 @in_virtual_time
 async def test_each_run_only_appends_its_steps_to_the_journal(monkeypatch):
-    async def store_steps(claim, data, offset):
+    async def store_steps(claim, data, offset, last_used_child):
         offsets.append(offset)
         store["checkpoint"] = store["checkpoint"][: offset or 0] + data
 

@@ -90,6 +90,8 @@ def wrong_input():
     reply_to = [{"message_task_id": sent.task_id, "error": "no such dialog"}]
     log.do(enqueue_child_tasks=log.held(flow, reply_to=reply_to))
     log.do(release_task=log.held(flow, hold_reason="unfit", unfit_signal="verdict"))
+    log.do(cancel_task={"task_id": flow.task_id})
+    log.do(requeue_task={"task_id": flow.task_id, "from_start": True, "discard_messages": True})
     return log
 
 

@@ -11,6 +11,12 @@ from gaia_grpc.client.jobs import (
 from gaia_grpc.client.tasks import MAX_ERROR_CHARACTERS, MAX_ERROR_TYPE_CHARACTERS
 
 
+class Advice(str):
+    """A note of the SDK on an exception, which also goes into the task's last error."""
+
+    __slots__ = ()
+
+
 def is_type_mistake(error: BaseException) -> bool:
     """Returns whether the first cause of the error is a `TypeError`."""
     while error.__cause__ is not None:
@@ -35,6 +41,7 @@ def traceback_of(error: BaseException) -> str:
 
 def error_text(error: BaseException) -> str:
     """Returns the error in a form that FailTask accepts, whatever was raised."""
+    notes = getattr(error, "__notes__", ())
     if isinstance(error, Retry) and not error.args:
         error = error.__cause__ or error
     text = text_of(error)
@@ -46,7 +53,7 @@ def error_text(error: BaseException) -> str:
         text = f"{error_text(first)}\nin: {text}"
     if not isinstance(error, Fail | Retry) or not text:
         text = f"{type(error).__name__}: {text}".removesuffix(": ")
-    text = clean_text(text)
+    text = clean_text("\n".join([text, *(each for each in notes if type(each) is Advice)]))
     return text if len(text) <= MAX_ERROR_CHARACTERS else f"{text[: MAX_ERROR_CHARACTERS - 1]}…"
 
 

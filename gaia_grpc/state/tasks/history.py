@@ -6,6 +6,7 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import FrozenInOrder
+from gaia_grpc.state.tasks.children import Children
 from gaia_grpc.state.tasks.counts import TaskCounts
 from gaia_grpc.state.tasks.memory import (
     CUT_ERROR_CHARACTERS,
@@ -32,6 +33,7 @@ class TaskHistory:
     _counts: TaskCounts
     _memory: TaskMemory
     _frozen: FrozenInOrder[Task]
+    _children: Children
 
     def record(self, task: Task, kind: EventKind, error: str = "", error_type: str = "") -> None:
         """Adds an event to the task's history, which keeps the last task.max_history."""
@@ -73,6 +75,7 @@ class TaskHistory:
         self._counts.resize(task, text_bytes(error) - text_bytes(task.last_error))
         self._counts.resize(task, len(traceback) - len(task.rare.traceback))
         task.last_error = error
+        self._children.note_raised(task, ())
         if traceback != task.rare.traceback:
             task.set_rare(traceback=traceback)
 

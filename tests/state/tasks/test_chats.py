@@ -427,7 +427,7 @@ def test_a_message_that_the_worker_has_causes_no_further_run_but_hides_no_other_
     assert log.suspend(flow) == ("PENDING" if other else "BLOCKED")
 
 
-def test_a_backlog_from_the_level_before_keeps_its_order_and_ends_with_a_new_start():
+def test_a_backlog_from_the_level_before_keeps_its_order_until_it_is_discarded():
     log = DialogLog(level=CHATS_LEVEL - 1)
     flow = log.next_round(asked(log, *"abcd")[0], chat=1)
     log.do(raise_feature_level={"level": FEATURE_LEVEL})
@@ -439,5 +439,8 @@ def test_a_backlog_from_the_level_before_keeps_its_order_and_ends_with_a_new_sta
     ]
     log.check_indexes()
     log.cancel_and_requeue(flow.task_id, from_start=True)
+    log.check_indexes()
+    assert log.keys(flow) == [f"chat/{each}//message" for each in "cde"]
+    log.cancel_and_requeue(flow.task_id, from_start=True, discard_messages=True)
     log.check_indexes()
     assert (log.keys(flow), log.post(flow.task_id, "c")) == ([], "stored")

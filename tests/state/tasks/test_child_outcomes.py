@@ -5,6 +5,7 @@ import pytest
 from gaia_grpc.common.task_parts import MAX_CHILDREN
 from gaia_grpc.state.base.commands import LONG_FLOWS_LEVEL
 from gaia_grpc.state.tasks import dependencies
+from gaia_grpc.state.tasks.record import task_id_of
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk, skipped, sums
 
@@ -48,6 +49,49 @@ def test_a_requeue_covers_the_failures_that_were_raised_or_not_built_on(log, lin
     log.do(fail_task=log.held(flow, permanent=True, error=error))
     used = [each.outcome_used for each in log.children(flow.task_id).tasks]
     assert (requeue(log, flow), log.states()) == (used.count(False), states)
+
+
+NAMED = "task t-000000000002 failed"
+LIKE_AN_EVENT = b'{"step":"row","value":{"id":1,"value":null,"event":"marked"}}\n'
+
+
+@pytest.mark.parametrize(
+    ("stored", "failure", "states"),
+    [
+        ({"checkpoint": LIKE_AN_EVENT}, {}, "PENDING FAILED FAILED FAILED"),
+        ({"checkpoint": STEP, "last_used_child": ""}, {}, "BLOCKED FAILED FAILED PENDING"),
+        ({"checkpoint": STEP, "last_used_child": 3}, {}, "BLOCKED FAILED FAILED PENDING"),
+        ({"checkpoint": EVENT, "last_used_child": 4}, {}, "PENDING FAILED FAILED FAILED"),
+        ({"checkpoint": STEP}, {"error": NAMED, "raised": []}, "PENDING FAILED FAILED FAILED"),
+        ({"checkpoint": STEP}, {"error": NAMED, "raised": [4]}, "BLOCKED FAILED FAILED PENDING"),
+        ({"checkpoint": STEP}, {"raised": [2, 99]}, "BLOCKED PENDING PENDING FAILED"),
+    ],
+)
+def test_what_a_worker_states_counts_whatever_its_texts_say(log, stored, failure, states):
+    flow = fail_map(log, fail_map(log, log.begin(), "a", 2), "b")
+    if number := stored.get("last_used_child"):
+        stored = stored | {"last_used_child": task_id_of(number)}
+    if "raised" in failure:
+        failure = failure | {"raised": {"child_ids": [*map(task_id_of, failure["raised"])]}}
+    log.do(extend_claim=log.held(flow, **stored))
+    log.do(fail_task=log.held(flow, permanent=True, **failure))
+    log.machine = restored(whole(log.machine))
+    requeue(log, flow)
+    assert log.states() == states
+
+
+def test_the_reason_of_a_cancellation_raises_no_child(log):
+    flow = fail_map(log, log.begin(), "a")
+    log.do(extend_claim=log.held(flow, checkpoint=STEP))
+    log.do(cancel_task={"task_id": flow.task_id, "reason": NAMED})
+    assert requeue(log, flow) == 0
+
+
+def test_a_worker_may_name_only_the_children_of_its_task(log):
+    flow, other = fail_map(log, log.begin(), "a"), log.enqueue("other")
+    extend = log.held(flow, checkpoint=STEP, last_used_child=other)
+    assert "no child" in log.refuse(extend_claim=extend).message
+    assert "no child" in log.refuse(fail_task=log.held(flow, raised={"child_ids": [other]})).message
 
 
 def test_a_script_may_requeue_a_child_that_has_just_followed_its_flow(log):

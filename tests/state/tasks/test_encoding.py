@@ -201,4 +201,5 @@ def test_a_snapshot_keeps_each_rare_field_of_a_task():
     examples = {bool: lambda _: True, int: int, str: str, bytes: bytes}
     examples[tuple] = lambda at: ((at, at + 1),)
     task.rare = RareFields(*(examples[type(each)](at) for at, each in enumerate(RareFields(), 1)))
+    task.set_rare(raised_children=(3, 4))
     assert decode_task(encode_task(task.number, task, None))[0].rare == task.rare

@@ -369,11 +369,11 @@ def test_a_requeue_resumes_the_round_or_begins_with_the_newest_payload(from_star
     flow = log.take("flow")
     piece = read(log, flow)
     found = (flow.round, flow.checkpoint, flow.child_count, piece.offset, piece.data)
-    assert found == ((3, b"", 0, 0, b"") if from_start else (2, b"steps", 2, 600, b"one"))
+    assert found == ((3, b"", 1, 0, b"") if from_start else (2, b"steps", 2, 600, b"one"))
     assert flow.payload == b"newest"
     log.check_indexes()
     sent = [*(log.post(flow.task_id, each) for each in "ab"), log.send(flow.task_id)]
-    assert sent == ["stored" if from_start else "existing"] * 3
+    assert sent == (["stored", "existing", "stored"] if from_start else ["existing"] * 3)
 
 
 def chat_round(log, flow, number):

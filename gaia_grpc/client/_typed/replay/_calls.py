@@ -27,10 +27,10 @@ from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.client.jobs import Fail, Release
 from gaia_grpc.errors import GaiaError, InvalidArgumentError
 
-FROM_START = "`gaia tasks requeue --from-start` discards what the task has stored"
+FROM_START = "run `gaia tasks requeue --from-start`, which repeats all steps"
 WAIT_AGAIN = (
     "; a signal has one wait. To look for it more often, use sleep(name, duration, unless=signal) "
-    "before that wait. For repeated messages, use a Mailbox"
+    "before that wait, and for repeated values a Mailbox"
 )
 OTHER_LOOP = "a step needs the event loop of its task; make the function that calls it async"
 
@@ -133,12 +133,7 @@ class Calls:
                 if is_new or call.is_cancelled:
                     self._abandon(call, group)
                 if is_new and not isinstance(self._ending.reason, Fail):  # a lost race is refused
-                    call.is_cancelled = True
-                    content = content_of(effects) | ({"raised": 1} if is_raised else {})
-                    scope.order.record(call, Kind.CANCELLED, content)
-                    self._ending.add(call)
-                    with shielded():
-                        await self._take_turn(call)
+                    await self._store_cancellation(call, scope, effects, is_raised=is_raised)
                 raise
             scope.names.append(name)
             if self._open_patches and not call.is_replayed:
@@ -154,6 +149,17 @@ class Calls:
             entry = seen and (call.entry or self._journal.values.get(name))
             if entry and entry.has_effect:
                 self._followers.add_follower(name, seen)
+
+    async def _store_cancellation(
+        self, call: Call, scope: Scope, effects: StepEffects, *, is_raised: bool
+    ) -> None:
+        call.is_cancelled = True
+        content = content_of(effects) | ({"raised": 1} if is_raised else {})
+        content |= call.arguments.describe_changes() if call.arguments else {}
+        scope.order.record(call, Kind.CANCELLED, content)
+        self._ending.add(call)
+        with shielded():
+            await self._take_turn(call)
 
     def _abandon(self, call: Call, group: str | None) -> None:
         """The function has cancelled this call."""

@@ -29,11 +29,12 @@ class RaisedErrors:
         """The function may raise the error of one of these children."""
         self._maps.append((entry, children))
 
-    def map_of(self, error: BaseException) -> Entry | None:
-        """Returns the first map with a child whose error has led to this one."""
+    def children_of(self, error: BaseException) -> Iterator[tuple[Entry, str]]:
+        """Yields each map with a child whose error has led to this one, and that child's id."""
         ids = {at.task_id for at, _ in self._trace(error, None) if isinstance(at, TaskOutcomeError)}
-        maps = (entry for entry, found in self._maps if any(at.task_id in ids for at in found))
-        return next(maps, None)
+        for entry, children in self._maps:
+            if task_id := next((each.task_id for each in children if each.task_id in ids), ""):
+                yield entry, task_id
 
     def handled_entries(self, handled: BaseException) -> list[Entry]:
         """Returns the failures behind the error of an `except` or `finally` block."""

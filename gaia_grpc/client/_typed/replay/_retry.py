@@ -3,17 +3,16 @@
 from gaia_grpc.client._typed.replay._followers import Followers
 from gaia_grpc.client._typed.replay._journal import Journal
 from gaia_grpc.client._typed.replay._raised import RaisedErrors
-from gaia_grpc.client._worker._error_texts import error_text, error_type_of
+from gaia_grpc.client._worker._error_texts import Advice, error_text, error_type_of
 from gaia_grpc.client.jobs import Fail
 
 IS_FOLLOWED = (
-    "%.2000s; there is no retry, since %r has followed the failure of %r, and may have undone "
-    "other steps. Retry inside the step with `retrying`, or write `raise Retry from error` to "
-    "repeat the failed step, or `raise Retry(from_start=True)` to repeat all"
+    "%.2000s; there is no retry, since %r has followed the failure of %r. To repeat the failed "
+    "step, write `raise Retry from error`, with from_start=True if other steps were undone"
 )
 STAYS = (
-    "No retry repeats the failed step %r, since %r has followed it. To repeat it, use `retrying`, "
-    "or raise Retry from its error"
+    "No retry repeats the failed step %r, since %r has followed it. To repeat it, raise Retry from "
+    "its error"
 )
 
 
@@ -40,10 +39,10 @@ def prepare_retry(
         forgotten -= followed.keys() - {*causes}
     if followed and not causes:
         last = next(reversed(followed))
-        error.add_note(STAYS % (last.name, followed[last]))
-    if None in causes and (of_child := raised.map_of(error)) is not None:
+        error.add_note(Advice(STAYS % (last.name, followed[last])))
+    if None in causes and (of_child := next(raised.children_of(error), None)):
         # A requeue gives its children other outcomes, or the map gets a new name.
-        later = journal.entries_from(of_child)
+        later = journal.entries_from(of_child[0])
         if is_request or not any(each.has_effect for each in later[1:]):
             journal.stop_expecting(later)
     journal.forget_failures(forgotten, child_count)

@@ -7,6 +7,7 @@ can't be a field of a dataclass or model.
 
 _codec.py           JSON by a type annotation
 _annotations.py     reads type annotations
+_iterables.py       reads an `Iterable` as a list
 _changes.py         compares a value with what its receiver would get
 _shapes.py          knows the keys that each class reads, and refuses a renamed field
 _unset.py           marks the unset fields of models in the JSON
@@ -16,6 +17,7 @@ _zones.py           stores the time zones in it
 _stored_handles.py  stores a handle as such a value
 _models.py          stores and restores the pydantic models in it
 _arguments.py       checksums of a step's arguments, and how a replay compares them
+_contents.py        the checksum by which a step's change of an argument shows
 _step_errors.py     stores the error of a step
 _error_parts.py     restores its HTTP response, enums and validation problems
 _classes.py         finds a loaded class by its name

@@ -1303,6 +1303,8 @@ class TaskRecord(_message.Message):
     IDLE_MS_FIELD_NUMBER: _builtins.int
     NEXT_ACCOUNT_FIELD_NUMBER: _builtins.int
     UNFIT_SIGNAL_FIELD_NUMBER: _builtins.int
+    STATES_RAISED_FIELD_NUMBER: _builtins.int
+    RAISED_CHILDREN_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1447,6 +1449,8 @@ class TaskRecord(_message.Message):
     """The account that it gets when it next becomes pending."""
     unfit_signal: _builtins.str
     """The signal for whose value it is held."""
+    states_raised: _builtins.bool
+    """Whether `raised_children` counts. Otherwise the ids in its last error do."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1470,6 +1474,10 @@ class TaskRecord(_message.Message):
     @_builtins.property
     def round_end_offsets(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """A reader's offset at the end of each part."""
+
+    @_builtins.property
+    def raised_children(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The numbers of the children whose errors have led to its last one."""
 
     def __init__(
         self,
@@ -1551,10 +1559,12 @@ class TaskRecord(_message.Message):
         idle_ms: _builtins.int = ...,
         next_account: _builtins.str = ...,
         unfit_signal: _builtins.str = ...,
+        states_raised: _builtins.bool = ...,
+        raised_children: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "answered", b"answered", "asked", b"asked", "available_ms", b"available_ms", "backlog_scope", b"backlog_scope", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "closes", b"closes", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "ensured", b"ensured", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "finish_work_ms", b"finish_work_ms", "follows_policy", b"follows_policy", "has_key", b"has_key", "headers", b"headers", "history", b"history", "hold_delay_ms", b"hold_delay_ms", "hold_reason", b"hold_reason", "idle_ms", b"idle_ms", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "next_account", b"next_account", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "read_scope", b"read_scope", "reply_scope", b"reply_scope", "reply_to", b"reply_to", "requeue_from", b"requeue_from", "result", b"result", "resumable", b"resumable", "retry_count", b"retry_count", "round", b"round", "round_end_offsets", b"round_end_offsets", "round_end_work_ms", b"round_end_work_ms", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "student_id", b"student_id", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unfit_signal", b"unfit_signal", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "answered", b"answered", "asked", b"asked", "available_ms", b"available_ms", "backlog_scope", b"backlog_scope", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "closes", b"closes", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "ensured", b"ensured", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "finish_work_ms", b"finish_work_ms", "follows_policy", b"follows_policy", "has_key", b"has_key", "headers", b"headers", "history", b"history", "hold_delay_ms", b"hold_delay_ms", "hold_reason", b"hold_reason", "idle_ms", b"idle_ms", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "next_account", b"next_account", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "raised_children", b"raised_children", "read_scope", b"read_scope", "reply_scope", b"reply_scope", "reply_to", b"reply_to", "requeue_from", b"requeue_from", "result", b"result", "resumable", b"resumable", "retry_count", b"retry_count", "round", b"round", "round_end_offsets", b"round_end_offsets", "round_end_work_ms", b"round_end_work_ms", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "states_raised", b"states_raised", "student_id", b"student_id", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unfit_signal", b"unfit_signal", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
