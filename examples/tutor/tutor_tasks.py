@@ -1,58 +1,143 @@
-"""The chat. The web app imports it to ask, and `gaia worker tutor_tasks:app` runs it."""
+"""The chat. The web app imports it to ask, and `gaia worker tutor_tasks:app` runs it.
 
-import asyncio
-from collections.abc import AsyncIterator
+To use a real model, give the worker TUTOR_MODEL and OPENAI_API_KEY, and set your prices below.
+"""
+
+import os
 from datetime import timedelta
 from typing import Literal
 from uuid import UUID
 
+import tutor_model
+from openai import AsyncOpenAI
+from openai.types.chat import (
+    ChatCompletionAssistantMessageParam,
+    ChatCompletionMessageParam,
+    ChatCompletionToolParam,
+)
 from pydantic import BaseModel, Field
 
-from gaia_grpc.app import App, Dialog
+from gaia_grpc.app import App, Dialog, Signal, step
 from gaia_grpc.client import current_job
 from gaia_grpc.errors import TaskCancelledError, TaskOutcomeError
 
-KEPT_EXCHANGES = 20
+MODEL = os.environ.get("TUTOR_MODEL")
+INPUT_PRICE, OUTPUT_PRICE = 2e-6, 8e-6  # of a token
+EXCHANGES_IN_PROMPT = 20
+MAX_STATE_BYTES = 500_000  # a round's argument may have 1 MiB
+PROMPT = "You are a tutor. Give hints, and give a solution only if ask_teacher allows it."
+ASK_TEACHER: ChatCompletionToolParam = {
+    "type": "function",
+    "function": {"name": "ask_teacher", "description": "Asks whether you may give the solution."},
+}
+ASKING = "I am asking your teacher whether I may show you the solution.\n"
+
+type Outcome = Literal["answered", "stopped", "failed"]
 
 
-class Message(BaseModel):
+class Message(BaseModel, str_strip_whitespace=True):
     id: UUID
     text: str = Field(min_length=1, max_length=2_000)
 
 
 class Exchange(BaseModel):
+    number: int
+    """It counts from 1, so the page can tell how many were dropped."""
     message: Message
-    reply: str = ""
-    outcome: Literal["answered", "stopped", "failed"] = "answered"
-
-    @classmethod
-    def of(cls, message: Message, result: str | TaskOutcomeError) -> Exchange:
-        if isinstance(result, str):
-            return cls(message=message, reply=result)
-        is_stopped = isinstance(result, TaskCancelledError)
-        return cls(message=message, outcome="stopped" if is_stopped else "failed")
+    reply: str
+    outcome: Outcome
 
 
 app = App()
 tutor = Dialog("tutor", Message, reply=str)
+approval = Signal("approval", bool, about=str)
 
 
-async def model(texts: list[str]) -> AsyncIterator[str]:
-    """Stands in for a paid language model. The student's texts alternate with its own."""
-    current_job().use(cost=0.002)
-    hint = "What do you know about it already? Tell me your first idea, and we will test it."
-    for word in f"Question {len(texts) // 2 + 1} is “{texts[-1]}” {hint}".split(" "):
-        await asyncio.sleep(0.1)
-        yield f"{word} "
+async def complete(
+    messages: list[ChatCompletionMessageParam], *, may_ask: bool
+) -> ChatCompletionAssistantMessageParam:
+    """Streams one response to the student, and books its cost."""
+    job = current_job()
+    client = AsyncOpenAI() if MODEL else AsyncOpenAI(base_url=tutor_model.start(), api_key="mock")
+    request = client.chat.completions.stream(
+        model=MODEL or "mock",
+        messages=messages,
+        tools=[ASK_TEACHER],
+        tool_choice="auto" if may_ask else "none",
+        stream_options={"include_usage": True},
+    )
+    async with client, request as stream:
+        async for event in stream:
+            if event.type == "content.delta":
+                job.write(event.delta)
+        response = stream.current_completion_snapshot
+    if usage := response.usage:
+        read, written = usage.prompt_tokens, usage.completion_tokens
+        cost = read * INPUT_PRICE + written * OUTPUT_PRICE
+        job.use(input_tokens=read, output_tokens=written, cost=cost)
+    said = response.choices[0].message
+    message: ChatCompletionAssistantMessageParam = {"role": "assistant", "content": said.content}
+    if said.tool_calls:
+        function = {"name": "ask_teacher", "arguments": "{}"}
+        message["tool_calls"] = [
+            {"id": each.id, "type": "function", "function": function} for each in said.tool_calls
+        ]
+    return message
 
 
-@app.task("tutor-answer")
-async def answer(texts: list[str]) -> str:
-    reply = ""
-    async for word in model(texts):
-        current_job().write(word)
-        reply += word
-    return reply
+async def ask_teacher(question: str) -> str:
+    """The tool. The student's question is stored with the wait, and is erased with her."""
+    try:
+        is_allowed = await approval.wait(timeout=timedelta(minutes=10), about=question)
+    except TimeoutError:
+        return "The teacher has not answered, so a hint must do."
+    return "The teacher allows the solution." if is_allowed else "The teacher allows only a hint."
+
+
+@app.flow("tutor-answer")
+async def answer(messages: list[ChatCompletionMessageParam]) -> str:
+    """It is a flow, so it needs no worker while it waits for the teacher."""
+    draft = await step("draft", complete, messages, may_ask=True)
+    text = str(draft.get("content") or "")
+    if not (calls := draft.get("tool_calls")):
+        return text
+    current_job().write(ASKING)
+    verdict = await ask_teacher(str(messages[-1]["content"]))
+    messages = [*messages, draft]
+    messages += [{"role": "tool", "tool_call_id": each["id"], "content": verdict} for each in calls]
+    final = await step("final", complete, messages, may_ask=False)
+    return f"{text}{ASKING}{final.get('content') or ''}"
+
+
+def outcome_of(result: str | TaskOutcomeError) -> Outcome:
+    if isinstance(result, str):
+        return "answered"
+    return "stopped" if isinstance(result, TaskCancelledError) else "failed"
+
+
+async def written_by(task_id: str) -> str:
+    text = ""
+    async for chunk in answer.handle(task_id).output():
+        text = chunk.text if chunk.restarted else text + chunk.text
+    return text
+
+
+def prompt_for(history: list[Exchange], question: str) -> list[ChatCompletionMessageParam]:
+    messages: list[ChatCompletionMessageParam] = [{"role": "system", "content": PROMPT}]
+    for each in [each for each in history if each.outcome == "answered"][-EXCHANGES_IN_PROMPT:]:
+        messages.append({"role": "user", "content": each.message.text})
+        messages.append({"role": "assistant", "content": each.reply})
+    return [*messages, {"role": "user", "content": question}]
+
+
+def newest(history: list[Exchange]) -> list[Exchange]:
+    """Returns as many as the state can hold."""
+    size_bytes = 0
+    for count, each in enumerate(reversed(history)):
+        size_bytes += len(each.model_dump_json().encode())
+        if size_bytes > MAX_STATE_BYTES and count:
+            return history[-count:]
+    return history
 
 
 @app.flow("tutor-chat")
@@ -62,6 +147,10 @@ async def chat(history: list[Exchange]) -> list[Exchange]:
         turn = await tutor.next(timeout=timedelta(days=30))
     except TimeoutError:  # the student has left
         return history
-    texts = [text for each in history if each.reply for text in (each.message.text, each.reply)]
-    result = await turn.reply(answer, [*texts, turn.message.text])
-    return chat.continue_as_new([*history, Exchange.of(turn.message, result)][-KEPT_EXCHANGES:])
+    result = await turn.reply(answer, prompt_for(history, turn.message.text))
+    reply = result if isinstance(result, str) else ""
+    if isinstance(result, TaskCancelledError):
+        reply = await step("stopped", written_by, result.task_id)
+    number = history[-1].number + 1 if history else 1
+    last = Exchange(number=number, message=turn.message, reply=reply, outcome=outcome_of(result))
+    return chat.continue_as_new(newest([*history, last]))

@@ -6,16 +6,17 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Annotated, Any
 
-from fastapi import Depends, FastAPI, Request, Response
+from fastapi import Body, Depends, FastAPI, Request, Response
 from fastapi.middleware.trustedhost import TrustedHostMiddleware
 from fastapi.responses import FileResponse
-from tutor_tasks import Exchange, Message, chat, tutor
+from tutor_tasks import Message, answer, approval, chat, outcome_of, tutor
 
 from gaia_grpc.app import TaskHandle
 from gaia_grpc.errors import (
     AlreadyExistsError,
     FailedPreconditionError,
     GaiaError,
+    NotFoundError,
     TaskOutcomeError,
 )
 
@@ -27,6 +28,10 @@ async def current_student() -> str:
     # There is no sign-in: every visitor is this student, so serve it on loopback only.
     # A real app checks the request's session here, and returns that student's id.
     return "student-17"
+
+
+async def require_teacher() -> None:
+    """A real app checks here that the visitor is a teacher, and below that it is her student."""
 
 
 Student = Annotated[str, Depends(current_student)]
@@ -47,12 +52,14 @@ async def page() -> FileResponse:
 
 
 @api.get("/chat")
-async def history(student: Student) -> list[Exchange]:
-    return await chat.state(student, timeout=30) or []
+async def history(student: Student) -> dict[str, Any]:
+    """The page repeats each open message, and so gets its reply."""
+    exchanges, turns = await chat.view(student, tutor)
+    return {"exchanges": exchanges or [], "open": [each.message for each in turns]}
 
 
 @api.post("/chat")
-async def say(message: Message, reply: Reply) -> AsyncIterable[dict[str, Any]]:
+async def say(reply: Reply) -> AsyncIterable[dict[str, Any]]:
     """Sends a line of JSON for each chunk of the reply, and then one with the outcome."""
     async for chunk in reply.output():
         yield {"text": chunk.text, "restarted": chunk.restarted}
@@ -60,7 +67,7 @@ async def say(message: Message, reply: Reply) -> AsyncIterable[dict[str, Any]]:
         result = await reply.result()
     except TaskOutcomeError as error:
         result = error
-    yield {"outcome": Exchange.of(message, result).outcome}
+    yield {"outcome": outcome_of(result)}
 
 
 @api.post("/chat/stop", status_code=204)
@@ -70,8 +77,29 @@ async def stop(reply: Reply) -> None:
         await reply.cancel()
 
 
+@api.get("/teacher", dependencies=[Depends(require_teacher)])
+async def teachers_page() -> FileResponse:
+    return FileResponse(Path(__file__).with_name("teacher.html"))
+
+
+@api.get("/requests", dependencies=[Depends(require_teacher)])
+async def requests() -> list[dict[str, Any]]:
+    return [
+        {"id": each.handle.task_id, "student": each.student_id, "question": each.about}
+        async for each in answer.waiting(approval)
+    ]
+
+
+@api.post("/requests/{task_id}", status_code=204, dependencies=[Depends(require_teacher)])
+async def decide(task_id: str, is_allowed: Annotated[bool, Body()]) -> None:
+    """The signal goes to the reply, and not to the chat."""
+    await answer.handle(task_id).send(approval, is_allowed)
+
+
 @api.exception_handler(GaiaError)
 async def refuse(request: Request, error: GaiaError) -> Response:
-    """After 503 the page repeats its request. 409 means that the message's id has another text."""
+    """After 503 a page repeats its request. 409 is final: another text, or a late decision."""
     logging.getLogger(__name__).warning("%s failed: %s", request.url.path, error)
-    return Response(status_code=409 if isinstance(error, AlreadyExistsError) else 503)
+    is_late = error.instance_reason in ("SIGNAL_EXPIRED", "TASK_FINISHED")
+    is_final = is_late or isinstance(error, AlreadyExistsError | NotFoundError)
+    return Response(status_code=409 if is_final else 503)

@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from gaia_grpc.app import App, Dialog
+from gaia_grpc.app import App, Dialog, Signal
 from gaia_grpc.client import Fail, Worker, current_job
 from gaia_grpc.testing import Cluster
 from tests.e2e.test_conformance import TIMEOUT_S
@@ -43,6 +43,11 @@ async def answer(question: str) -> str:
     return text
 
 
+@flows.flow("review")
+async def review(text: str) -> bool:
+    return await Signal("verdict", bool, about=str).wait(timeout=3_600, about=text)
+
+
 @flows.flow("chat")
 async def chat(history: list[str]) -> list[str]:
     turn = await tutor.next(timeout=3_600)
@@ -61,13 +66,13 @@ async def test_a_caller_talks_to_a_python_flow(app, tmp_path):
         Cluster(PEER_COUNT, secure=True, settings=PATIENT_SESSIONS) as cluster,
         cluster.client() as client,
     ):
-        types = ("--task-type=chat", "--task-type=unserved")
+        types = ("--task-type=chat", "--task-type=unserved", "--task-type=review")
         caller = {"GAIA_CREDENTIALS": add_principal(cluster, tmp_path, "caller", *types)}
         worker = Worker(client, name="chats", concurrency=8)
         await flows.register(worker)
         async with worker:
             tests = app / "dialogs.flows.js"
-            assert await asyncio.to_thread(run_tests, app, cluster, tests, **caller) == 12
+            assert await asyncio.to_thread(run_tests, app, cluster, tests, **caller) == 13
             question, reply = "Why does ice float?", "About Why does ice float?"
             for _ in range(2):  # the second run repeats the request
                 output = await printed(app / "tutor.js", **caller)

@@ -106,7 +106,7 @@ async def test_only_the_result_of_a_new_task_begins_with_a_watch(rig, monkeypatc
     seen = []
     async with rig.worker():
         await rig.wait((handle := await double.enqueue(2)).task_id)
-    monkeypatch.setattr("gaia_grpc.client._typed.api._task.JUST_ENQUEUED_S", fresh_s)
+    monkeypatch.setattr("gaia_grpc.client._typed.api._handle.JUST_ENQUEUED_S", fresh_s)
     monkeypatch.setattr(rig.client.connection, "call", call)
     monkeypatch.setattr("gaia_grpc.client.tasks.watch_tasks", watch_tasks)
     assert await handle.result(timeout=TIMEOUT_S) == 4

@@ -89,6 +89,7 @@ def wrong_input():
     log.do(add_wait=log.held(flow, mailbox="tuter", duration_ms=9_000, has_message=True))
     reply_to = [{"message_task_id": sent.task_id, "error": "no such dialog"}]
     log.do(enqueue_child_tasks=log.held(flow, reply_to=reply_to))
+    log.do(add_wait=log.held(flow, signal="verdict", duration_ms=9_000, about=b"a draft"))
     log.do(release_task=log.held(flow, hold_reason="unfit", unfit_signal="verdict"))
     log.do(cancel_task={"task_id": flow.task_id})
     log.do(requeue_task={"task_id": flow.task_id, "from_start": True, "discard_messages": True})

@@ -1,9 +1,10 @@
 """The tutor example for `gaia worker`, with a model that a test can hold, and that keeps a bill."""
 
-import asyncio
 import os
+import time
 from pathlib import Path
 
+import tutor_model
 import tutor_tasks
 from tutor_tasks import app
 
@@ -12,13 +13,14 @@ __all__ = ["app"]
 FOLDER = Path(os.environ["MODEL_FOLDER"])
 
 
-async def model(texts):
+def words(messages):
+    text = messages[-1]["content"]
     with (FOLDER / "bill").open("a") as bill:
-        print(texts[-1], file=bill)
-    yield f"About {texts[-1]}:"
-    while (FOLDER / "held").exists():  # noqa: ASYNC110
-        await asyncio.sleep(0.02)
-    yield f" hint {len(texts) // 2 + 1}."
+        print(text, file=bill)
+    yield f"About {text}:"
+    while (FOLDER / "held").exists():
+        time.sleep(0.02)
+    yield f" hint {len(messages) // 2}."
 
 
-tutor_tasks.model = model
+tutor_model.words, tutor_tasks.MODEL = words, None

@@ -367,6 +367,19 @@ async def test_a_waiting_flow_names_its_signal_and_its_end(site: Site) -> None:
     await site.client.tasks.cancel(flow)
 
 
+async def test_a_wait_shows_what_it_is_about_as_text(site: Site) -> None:
+    tasks, sessions = site.client.tasks, site.client.sessions
+    await tasks.enqueue("chat")
+    session_id = (await sessions.register("chat")).session.session_id
+    [flow] = (await tasks.claim(session_id, task_types=["chat"])).tasks
+    await tasks.add_wait(flow, 3_600, signal="verdict", about=b'"<b>Good</b> work"')
+    await tasks.release(flow, wait_for_children=True)
+    await sessions.deregister(session_id)
+    async with visit(site.browser, site.link(f"/cluster/tasks/{flow.task_id}")) as operator:
+        await expect(operator.page.locator(".waits pre")).to_have_text('"<b>Good</b> work"')
+    await tasks.cancel(flow.task_id)
+
+
 async def test_a_chat_names_its_mailbox_and_counts_unread_messages(site: Site) -> None:
     tasks, sessions = site.client.tasks, site.client.sessions
     await tasks.enqueue("chat")

@@ -1,6 +1,7 @@
 """examples/tutor in a browser, on three real peers. Its web app has only the role `caller`."""
 
 import asyncio
+import json
 import os
 import subprocess
 import sys
@@ -10,6 +11,7 @@ from uuid import uuid4
 import httpx
 import pytest
 
+from gaia_grpc.client import JSON, Client
 from tests.support.forked_commands import gaia_program, python_command
 from tests.support.pages import ROOT
 from tests.support.patience import PATIENCE_S
@@ -25,6 +27,7 @@ from tests.web.browser import check_access, open_browser, visit
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 EXAMPLE = ROOT / "examples/tutor"
+PHONE = {"width": 375, "height": 667}
 MARKUP = "<img src=x onerror=alert(1)>"
 
 
@@ -39,7 +42,7 @@ class Tutor:
             "MODEL_FOLDER": str(folder),
             "PYTHONPATH": os.pathsep.join([*sys.path, str(EXAMPLE)]),
         }
-        self.held = folder / "held"
+        self.held, self.site = folder / "held", folder / "site.json"
         self.port = free_port()
         self.url = f"http://127.0.0.1:{self.port}"
         rights = ["--role", "caller", "--task-type", "tutor-chat"]
@@ -64,7 +67,7 @@ class Tutor:
         self.start_worker()
 
     def start_web(self):
-        variables = self._variables | {"GAIA_CREDENTIALS": str(self._folder / "site.json")}
+        variables = self._variables | {"GAIA_CREDENTIALS": str(self.site)}
         words = ["uvicorn", "tutor_web:api", f"--port={self.port}"]
         web = self._start(*words, env=variables, stderr=subprocess.PIPE)
         assert any(b"Uvicorn running" in line for line in web.stderr)
@@ -108,7 +111,6 @@ async def test_the_chat_survives_reloads_and_failures_and_pays_once(tutor):
         await page.get_by_role("button", name="Stop").click()
         await expect(page.locator(".note")).to_have_text(["", "Stopped."])
         await finish("About stop:")
-        replies[-1] = ""  # the chat's state has no part of a stopped reply
 
         await page.reload()
         await shows()
@@ -141,6 +143,82 @@ async def test_the_chat_survives_reloads_and_failures_and_pays_once(tutor):
     assert tutor.bill() == [MARKUP, "stop", "reload", "leader", "worker", "worker", "web", "twice"]
 
 
+async def send(page, text):
+    await page.get_by_label("Your question").fill(text)
+    await page.get_by_role("button", name="Send").click()
+
+
+async def start_long_chat(tutor, numbers):
+    def exchange(number):
+        message = {"id": str(uuid4()), "text": f"question {number}"}
+        return {"number": number, "message": message, "reply": "reply", "outcome": "answered"}
+
+    async with Client.connect(credentials=tutor.site) as client:
+        names = {"idempotency_key": "student-17", "student_id": "student-17"}
+        await client.tasks.enqueue("tutor-chat", [*map(exchange, numbers)], codec=JSON, **names)
+
+
+async def test_on_a_phone_a_long_chat_stays_whole_and_another_tab_follows_and_stops_a_reply(tutor):
+    await start_long_chat(tutor, range(4, 34))
+    tutor.start_web()
+    tutor.held.touch()
+    async with open_browser() as browser, visit(browser, tutor.url) as student:
+        await (page := student.page).set_viewport_size(PHONE)
+        await expect(page.get_by_text("Older questions are no longer kept (3).")).to_be_visible()
+        await send(page, "   ")
+        await send(page, "unanswered")
+        await expect(page.locator(".question")).to_have_count(31)
+        note, form = page.locator(".note").last, page.locator("form")
+        await expect(note).to_have_text("Thinking…")
+        box = await note.bounding_box()
+        assert 0 < box["y"] + box["height"] <= (await form.bounding_box())["y"] + 1
+        await page.get_by_role("button", name="Stop").click()
+        await expect(note).to_have_text("Stopping…")
+        tutor.start_worker()
+        await expect(note).to_have_text("Stopped.")
+
+        await send(page, "running")
+        await expect(page.locator(".reply").last).to_have_text("About running:")
+        async with visit(browser, tutor.url) as other:
+            await other.page.set_viewport_size(PHONE)
+            await expect(other.page.locator(".reply").last).to_have_text("About running:")
+            await other.page.get_by_role("button", name="Stop").click()
+            await expect(note).to_have_text("Stopped.")
+
+        await send(page, "read")
+        await expect(page.locator(".reply").last).to_have_text("About read:")
+        await page.evaluate("scrollTo(0, 0)")
+        tutor.held.unlink()
+        await expect(page.locator(".reply").last).to_have_text("About read: hint 21.")
+        assert await page.evaluate("scrollY") == 0
+        await page.reload()
+        await expect(page.locator(".question")).to_have_count(33)
+        await expect(page.locator(".reply").nth(31)).to_have_text("About running:")
+
+
+async def test_an_approval_survives_reloads_and_the_loss_of_the_leader(tutor):
+    tutor.start_worker(), tutor.start_web()
+    async with (
+        open_browser() as browser,
+        visit(browser, tutor.url) as student,
+        visit(browser, f"{tutor.url}/teacher") as teacher,
+    ):
+        await expect(teacher.page.get_by_text("Nobody is waiting.")).to_be_visible()
+        await send(student.page, question := f"The solution of {MARKUP}?")
+        await expect(teacher.page.locator("article p")).to_have_text(question)
+        tutor.cluster.kill(await asyncio.to_thread(tutor.cluster.leader))
+        for each in (student.page, teacher.page):
+            await each.set_viewport_size(PHONE)
+            await each.reload()
+        await expect(student.page.locator(".reply")).to_contain_text("asking your teacher")
+        await expect(teacher.page.locator("h2")).to_have_text("student-17")
+        await check_access(teacher.page)
+        await teacher.page.get_by_role("button", name="Allow").click()
+        await expect(student.page.locator(".reply")).to_contain_text("allows the solution.: hint")
+        await expect(teacher.page.get_by_text("Nobody is waiting.")).to_be_visible()
+    assert tutor.bill() == ["The teacher allows the solution."]
+
+
 async def check_requests(url):
     """Repeats one request, and sends some that must be refused."""
     message = {"id": str(uuid4()), "text": "twice"}
@@ -150,7 +228,7 @@ async def check_requests(url):
         for each in [*responses, await http.post("/chat", json=message)]:
             assert "hint 6." in each.text
             assert "answered" in each.text.splitlines()[-1]
-        for text, status in (("another", 409), ("", 422), ("x" * 2_001, 422)):
+        for text, status in (("another", 409), (" ", 422), ("x" * 2_001, 422)):
             assert (await http.post("/chat", json=message | {"text": text})).status_code == status
         assert (await http.get("/chat", headers={"Host": "other.test"})).status_code == 400
 
@@ -158,7 +236,7 @@ async def check_requests(url):
 def test_its_unit_tests_pass():
     command = [*python_command(), "-m", "pytest", "-n0", "-pno:cacheprovider", EXAMPLE]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-    assert "4 passed" in done.stdout, done
+    assert "7 passed" in done.stdout, done
 
 
 def test_one_command_starts_it():
@@ -170,9 +248,12 @@ def test_one_command_starts_it():
             assert any("Uvicorn running on http://127.0.0.1" in line for line in example.stderr)
             with httpx.Client(timeout=PATIENCE_S, trust_env=False) as http:
                 http.post(url, json=message).raise_for_status()
-                [exchange] = http.get(url).json()
+                assert http.get(url.replace("chat", "requests")).json() == []
+                reply = http.post(url, json=message).text
         finally:
             example.terminate()
             errors = example.stderr.read()
-    assert exchange["reply"].startswith("Question 1 is “Why?” What do you know")
+    *chunks, end = map(json.loads, reply.splitlines())
+    assert "".join(each["text"] for each in chunks).startswith("You ask “Why?” What do you know")
+    assert end == {"outcome": "answered"}
     assert example.returncode == 0, errors

@@ -97,9 +97,10 @@ def _check_watch(sight: CallerSight, body: query_pb2.WatchTasksQuery) -> None:
 
 
 def _check_list(sight: CallerSight, body: task_pb2.ListTasksRequest) -> None:
-    """The query itself leaves hidden tasks out of a list by key."""
-    if not body.parent_task_id and not body.idempotency_key:
-        raise _denied("a caller lists tasks only by parent or by idempotency key", "parent_task_id")
+    """The query itself leaves hidden tasks out of a list by key or signal."""
+    if not (body.parent_task_id or body.idempotency_key or body.signal):
+        text = "a caller lists tasks only by parent or by idempotency key, and waits by signal"
+        raise _denied(text, "parent_task_id")
     _require_visible(sight, body.parent_task_id)
 
 

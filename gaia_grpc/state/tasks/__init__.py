@@ -2,6 +2,7 @@
 
     table.py             commands of claimed and existing tasks: extend, complete, fail, cancel, ...
     enqueue.py           adds tasks; planned.py holds each until all are checked
+    signal_waits.py      finds the open waits for a signal
     ensuring.py          finds the flow of a key, which `ensure` keeps or replaces
     accounts.py          moves a task to the account that `ensure` has named
     claims.py            ClaimTasks: takes tasks at once, or waits

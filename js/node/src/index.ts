@@ -10,6 +10,7 @@ import { type EnsureOptions, ensure, readState } from "./dialogs.js";
 import type { Abortable, EnqueueOptions } from "./requests.js";
 import { type ConnectOptions, readSettings } from "./settings.js";
 import { enqueue, find, type Task, taskOf } from "./tasks.js";
+import { type ChatView, listWaits, type OpenTurn, readView, type SignalWait } from "./views.js";
 import { type ServeOptions, serve } from "./worker.js";
 
 export type { Handler, Job } from "./attempt.js";
@@ -19,10 +20,13 @@ export type { OpenWait, TaskStatus } from "./status.js";
 export type {
   AlertEvent,
   AlertOptions,
+  ChatView,
   ConnectOptions,
   EnqueueOptions,
   EnsureOptions,
+  OpenTurn,
   ServeOptions,
+  SignalWait,
   Task,
 };
 
@@ -73,6 +77,22 @@ export interface Gaia {
     key: string,
     options?: Abortable,
   ): Promise<State | undefined>;
+  /**
+   * Returns a chat's state and the messages of the dialog that it does not have yet, at once. Each
+   * accepted message is in one of the two, also if the chat is held or has failed.
+   */
+  view<State = unknown, Message = unknown, Reply = unknown>(
+    type: string,
+    key: string,
+    dialog: string,
+    options?: Abortable,
+  ): Promise<ChatView<State, Message, Reply>>;
+  /** Yields the open waits of this type's flows for the signal `name`, the oldest first. */
+  waiting<About = unknown>(
+    type: string,
+    name: string,
+    options?: Abortable,
+  ): AsyncIterableIterator<SignalWait<About>>;
   /** Returns the handle of an existing task, without a call. */
   task<Result = unknown>(id: string): Task<Result>;
   /**
@@ -103,6 +123,8 @@ export function connect(options: ConnectOptions = {}): Gaia {
     ensure: async (type, key, data, options = {}) =>
       taskOf(cluster, await ensure(cluster, type, key, data, options)),
     state: (type, key, options = {}) => readState(cluster, type, key, options),
+    view: (type, key, dialog, options = {}) => readView(cluster, type, key, dialog, options),
+    waiting: (type, name, options = {}) => listWaits(cluster, type, name, options),
     task: (id) => taskOf(cluster, id),
     find: (type, key, options = {}) => find(cluster, type, key, options),
     alerts: (options = {}) => followAlerts(cluster, options),

@@ -42,7 +42,8 @@ export function encode(value: unknown): Uint8Array {
 
 /** Returns the same JSON with the keys of each object in a fixed order. */
 export function withSortedKeys(json: Uint8Array): Uint8Array {
-  return Buffer.from(JSON.stringify(JSON.parse(new TextDecoder().decode(json), keepDigits), sortKeys));
+  const value = JSON.parse(new TextDecoder().decode(json), keepDigits);
+  return Buffer.from(JSON.stringify(value, sortKeys));
 }
 
 /** Whether valid JSON has an integer that JavaScript would write with other digits. */

@@ -95,6 +95,30 @@ describe("a dialog", { concurrency: true }, () => {
   });
 });
 
+describe("view and waiting", () => {
+  it("show the open turns of a chat, and what a flow waits for", async () => {
+    const { key, chat } = await newChat();
+    await say(chat, "ice");
+    const reply = await chat.ask("tutor", "slow", { messageId: "m-2" });
+    const { state, turns } = await gaia.view("chat", key, "tutor");
+    assert.deepEqual(state, ["ice", "About ice"]);
+    const shown = turns.map((each) => [each.messageId, each.message, each.reply?.id]);
+    assert.deepEqual(shown, [["m-2", "slow", reply.id]]);
+    await turns[0]?.reply?.cancel();
+    assert.deepEqual(await gaia.view("chat", "nobody", "tutor"), { state: undefined, turns: [] });
+
+    const review = await gaia.enqueue("review", "Good work", { studentId: "ben" });
+    while ((await review.status()).waits.length === 0);
+    const waits = await Array.fromAsync(gaia.waiting("review", "verdict"));
+    assert.deepEqual(
+      waits.map((each) => [each.task.id, each.about, each.studentId]),
+      [[review.id, "Good work", "ben"]],
+    );
+    await waits[0]?.task.send("verdict", true);
+    assert.equal(await review.result(), true);
+  });
+});
+
 describe("ensure", () => {
   it("starts one flow for concurrent calls with any data, and replaces a cancelled one", async () => {
     const key = randomUUID();

@@ -42,6 +42,7 @@ class ChatHistory:
             self.log.machine.take_touched()
             action()
             self._check_wakes(waiting, {*self.log.machine.take_touched()})
+            self._check_view(self.draw.choice(list(SCHOOLS)))
         self._check_end()
 
     # --- the app and the operator
@@ -145,6 +146,15 @@ class ChatHistory:
             self.happened["failed again"] += 1
 
     # --- checks
+
+    def _check_view(self, key):
+        body = {"task_type": "flow", "idempotency_key": key, "dialog": MAILBOX}
+        found = self.log.query(get_flow_state=body, school_id=SCHOOLS[key]).get_flow_state
+        flow_id, names = self._flows[key], [each.message_id for each in found.turns]
+        self.check("view", found.task.payload.decode().split() + names == self._sent[flow_id], key)
+        for turn in found.turns:
+            outcome = self.log.outcome(flow_id, turn.message_id)
+            self.check("view", turn.reply_task_id == (outcome if outcome[:2] == "t-" else ""), turn)
 
     def _waiting(self):
         senders = ((flow, name) for flow, names in self._sent.items() for name in names)

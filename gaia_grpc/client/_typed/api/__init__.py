@@ -2,7 +2,10 @@
 
 _app.py            `App`: the tasks and schedules of a program
 _caller.py         the connection of its callers
-_task.py           `Task`, which enqueues and runs one function, and `TaskHandle`
+_task.py           `Task`, which enqueues and runs one function
+_handle.py         `TaskHandle`
+_views.py          the open turns of a chat, and the open waits for a signal
+_stored.py         reads a stored task, and replays it
 _step.py           `step` and `patched`
 _signals.py        `sleep`, `Signal` and `Mailbox`
 _dialogs.py        `Dialog` and `Turn`

@@ -40,7 +40,7 @@ class CheckStops:
 
     async def stop_at_unseen_step(self, call: Call) -> None:
         """Stops if the step has finished only after the end of the last run."""
-        if self._order.is_unseen(call):
+        if self._children.is_check and self._order.is_unseen(call):
             await self.stop(call)
 
     async def stop_at_last_step(self, call: Call) -> None:
@@ -52,7 +52,7 @@ class CheckStops:
         self, call: Call, finished: list[task_pb2.Task], decode: Decode | None
     ) -> None:
         """Stops unless an earlier run has seen the end of this map or wait."""
-        if not await self._fit.has_returned_before(call, finished):
+        if self._children.is_check and not await self._fit.has_returned_before(call, finished):
             await self._decode_and_stop(call, finished, decode)
 
     async def stop_at_last_wait(
@@ -68,7 +68,7 @@ class CheckStops:
         A flow that waits has got as far as its waits. Any other may have failed anywhere.
         """
         is_waiting = self._children.claim.task.state == task_pb2.TASK_STATE_BLOCKED
-        return not is_waiting and await self._fit.has_replayed_all()
+        return self._children.is_check and not is_waiting and await self._fit.has_replayed_all()
 
     async def _decode_and_stop(
         self, call: Call, finished: list[task_pb2.Task], decode: Decode | None

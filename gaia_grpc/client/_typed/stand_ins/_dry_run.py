@@ -25,6 +25,8 @@ class DryChildren(Children):
     """The children stay as they were read. So a new one never ends, and neither does a new step."""
 
     is_dry, may_omit_messages = True, False
+    is_check = True
+    """False in `Task.replay`, which also goes beyond the last outcome that a worker has seen."""
 
     def __init__(
         self, claim: DryClaim, children: list[Task], read_payload: Callable[[str], Awaitable[bytes]]
