@@ -209,7 +209,7 @@ async def test_a_typed_dict_that_was_checked_follows_its_annotation():
 
     store = {}
     await through_step(dated, store)
-    with pytest.raises(Fail, match="--from-start"):
+    with pytest.raises(Fail, match="read the stored value again"):
         await through_step(changed, dict(store))
     of_last_release = {"checkpoint": store["checkpoint"].replace(b',"typed":1', b"")}
     assert of_last_release["checkpoint"] != store["checkpoint"]

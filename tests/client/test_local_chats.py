@@ -63,6 +63,7 @@ async def test_the_state_reflects_a_late_signal():
     async def poll(days: int) -> None:
         return poll.continue_as_new(days + 1 if await sleep("day", DAY_S, unless=stop) else -days)
 
+    stop = Signal("stop", bool, lasting=True)
     assert await poll.local_state(0, signals={stop: After(3.5 * DAY_S, True)}) == -3
 
 

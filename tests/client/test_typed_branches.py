@@ -6,6 +6,7 @@ import sys
 from contextlib import nullcontext
 from functools import partial, wraps
 
+import anyio
 import pytest
 
 from gaia_grpc.app import sleep, step
@@ -94,18 +95,24 @@ async def test_beside_sentry_too_and_each_branch_keeps_its_scope():
 @pytest.mark.parametrize(
     ("factory", "events"),
     [
-        (asyncio.eager_task_factory, ["branch", 0, "function"]),
-        (wrapping_factory, ["function", "branch", 1]),
+        (asyncio.eager_task_factory, ["branch", 0, "function", "step", 0]),
+        (wrapping_factory, ["function", "branch", 0, "step", 1]),
     ],
 )
-def test_another_factory_still_starts_or_wraps_a_branch(factory, events):
-    async def branch(count):
-        seen.extend(["branch", wrapping_factory.count - count])
+def test_a_branch_still_starts_eagerly_and_another_factory_gets_the_tasks_of_steps(factory, events):
+    async def note(name, count):
+        seen.extend([name, wrapping_factory.count - count])
+
+    async def in_step():
+        await asyncio.create_task(note("step", wrapping_factory.count))
 
     async def body():
-        task = asyncio.create_task(branch(wrapping_factory.count), name="mine")
+        task = asyncio.create_task(note("branch", wrapping_factory.count), name="mine")
         seen.append("function")
         await task
+        await step("step", in_step)
+        async with anyio.create_task_group() as group:  # it must recognize the eager factory
+            group.start_soon(anyio.sleep, 0)
         return task.get_name()
 
     async def main():
@@ -164,6 +171,21 @@ async def test_an_interrupted_step_that_feeds_another_branch_runs_again(has_tick
     await interrupt(body, flow.store, 30)
     await attempt(body, flow.store)
     assert (flow.calls, seconds) == (["one"], [])
+
+
+@in_virtual_time
+async def test_an_interrupted_step_waits_for_the_branch_that_a_timer_starts():
+    def remind():
+        started.append(asyncio.create_task(flow.sequence("remind")()))
+
+    async def body():
+        asyncio.get_running_loop().call_later(5, remind)
+        await asyncio.gather(step("draft", lambda: asyncio.sleep(seconds.pop(0))))
+
+    flow, seconds, started = Flow(), [60, 1], []
+    await interrupt(body, flow.store, 30)
+    await attempt(body, flow.store)
+    assert (flow.calls, seconds) == (["remind"], [])
 
 
 @in_virtual_time

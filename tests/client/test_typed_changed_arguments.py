@@ -1,6 +1,7 @@
 """A step's change of an argument is never lost unnoticed, and a branch's change holds nothing."""
 
 import asyncio
+import io
 import json
 import logging
 import random
@@ -8,8 +9,9 @@ import threading
 from collections import deque
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cached_property, partial
 from unittest.mock import Mock
+from uuid import uuid4
 
 import pytest
 from gaia.task.v1.task_pb2 import Task
@@ -42,6 +44,16 @@ class State:
         self.log = logging.getLogger("state")
 
 
+class Slotted:
+    __slots__ = ("feedback",)
+
+
+class Cached:
+    @cached_property
+    def words(self):
+        return ["ice"]
+
+
 def fill(review):
     review.feedback = "Good"
 
@@ -55,6 +67,9 @@ CHANGES = {
     "dataclass": (Review, fill),
     "model": (ReviewModel, fill),
     "plain object": (State, fill),
+    "slots": (Slotted, fill),
+    "rows": (lambda: [ReviewModel(), ReviewModel()], lambda each: fill(each[1])),
+    "buffer": (io.StringIO, lambda each: each.write("Good") and None),
     "cycle": (with_cycle, fill),
     "nested": (lambda: {"ana": [Review()]}, lambda each: fill(each["ana"][0])),
     "middle of a long list": (lambda: [0] * 99, lambda each: each.__setitem__(50, 1)),
@@ -86,9 +101,10 @@ async def test_local_refuses_it_at_once_and_partial_frees_the_stored_task(kind):
         (State, lambda each: setattr(each, "_count", 1)),
         (State, lambda each: setattr(each, "connection", State())),
         (State, lambda each: logging.getLogger(f"state.{id(each)}").disabled),
+        (Cached, lambda each: each.words),
         (Mock, lambda each: each.send("a") and None),
     ],
-    ids=["private field", "private attribute", "late connection", "logger", "mock"],
+    ids=["private field", "private attribute", "late connection", "logger", "cache", "mock"],
 )
 async def test_a_cache_or_a_client_may_change(make, use):
     async def body():
@@ -126,7 +142,7 @@ async def test_a_further_argument_hides_no_change_and_neither_does_an_older_jour
     with pytest.raises(Fail, match=HELD):
         await attempt(partial(body, "large"), store)
     [line] = lines_of(store)
-    del line["left"]
+    del line["growth"]
     store_lines(store, [line])
     with pytest.raises(Fail, match=HELD):
         await attempt(body, store)
@@ -142,14 +158,15 @@ async def test_of_branches_that_share_a_list_only_those_are_held_whose_step_chan
         return name
 
     async def branch(name, history):
-        history.append(await step(name, ask, name, history))
+        history.append([await step(name, ask, name, history), uuid4()])
 
     async def body():
-        history = []
+        history = [["x" * draw.randrange(9), uuid4()]]  # as a new field would, it varies
         await asyncio.gather(*(branch(name, history) for name in delays))
-        await step("publish", published.append, json.dumps(history))
+        names = json.dumps([each[0] for each in history[1:]])
+        await step("publish", published.append, names)
         await sleep("pause", 1)
-        return json.dumps(history)
+        return names
 
     draw, published = random.Random(seed), []
     delays = {name: draw.randrange(3) for name in "abcd"}

@@ -102,11 +102,19 @@ def test_an_iterable_is_read_as_a_list_also_in_a_class_that_is_defined_late(monk
     assert codec.decode(b'{"last":{"content":"Why?"}}') == Chat({"content": "Why?"})
 
 
-def test_a_model_whose_iterator_is_used_up_is_refused():
+def test_a_model_with_an_iterator_can_be_sent_twice_unless_that_was_read():
     request = Request(parts=[{"text": "a"}])
-    assert sent(Request, request).parts == [{"text": "a"}]
-    with pytest.raises(InvalidArgumentError, match=r"Request\.parts loses items"):
+    assert sent(Request, request).parts == sent(Request, request).parts == [{"text": "a"}]
+    next((request := Request(parts=[{"text": "a"}])).parts)
+    with pytest.raises(InvalidArgumentError, match="was read before"):
         sent(Request, request)
+
+
+def test_an_iterator_arrives_whole_or_is_refused():
+    assert sent(tuple[Iterable[int]], (map(int, "12"),)) == ([1, 2],)
+    for items in (map(int, "12x4"), iter([1, None, 3])):
+        with pytest.raises(InvalidArgumentError):
+            sent(Iterable[int], items)
 
 
 async def test_a_child_gets_the_items_of_an_iterator():

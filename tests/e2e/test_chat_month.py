@@ -71,6 +71,9 @@ class Site:
         return [each for said in await asyncio.gather(*map(talk, STUDENTS)) for each in said]
 
     async def check_histories(self):
+        async with asyncio.timeout(PATIENCE_S):  # `state` does not wait for a reply that has failed
+            while any([(await self.chat.view(at, tutor)).turns for at in STUDENTS]):  # noqa: ASYNC110
+                await asyncio.sleep(0.02)
         assert {at: await self.chat.state(at, timeout=PATIENCE_S) for at in STUDENTS} == self.read
 
 

@@ -7,24 +7,33 @@ from functools import partial
 import pytest
 
 from gaia_grpc.app import Dialog, Mailbox, Signal, patched, sleep, step
-from gaia_grpc.client import Fail, Pause, Retry
+from gaia_grpc.client import Client, Fail, Pause, Retry
 from gaia_grpc.errors import TaskFailedError, TaskNotDoneError
-from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
+from tests.services.test_typed_tasks import Rig
 from tests.services.test_typed_waits import DAY_S
 from tests.support.served_peer import TIMEOUT_S
-
-# ruff: noqa: F811 - the fixture is imported
 
 pytestmark = pytest.mark.twin_only
 
 go, tutor = Signal("go", bool), Dialog("tutor", str, reply=str)
 
 
+@pytest.fixture
+async def rig(serve):
+    """The tests move the clock faster than a worker sends heartbeats."""
+    settings = {"session.degraded_after": "1h", "session.failed_after": "2h"}
+    async with (
+        serve(settings | {"task.retry_base": "0ms"}) as peer,
+        Client.connect(peer.address, discover_peers=False, timeout=TIMEOUT_S) as client,
+    ):
+        yield Rig(client, peer.node)
+
+
 async def status_once(rig, handle, condition):
     """Moves the clock meanwhile, since a held task is tried again only after a delay."""
     async with asyncio.timeout(TIMEOUT_S):
         while not condition(status := await handle.status()):
-            rig.node.advance(200)
+            rig.node.advance(0 if status.state == "CLAIMED" else 200)
             await asyncio.sleep(0.005)
     return status
 

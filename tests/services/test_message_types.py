@@ -7,7 +7,7 @@ from functools import cache
 from importlib import import_module
 
 import pytest
-from pydantic import BaseModel
+from pydantic import BaseModel, create_model
 
 from gaia_grpc.app import Mailbox, Signal, step
 from gaia_grpc.errors import InvalidArgumentError
@@ -101,7 +101,9 @@ async def test_as_an_argument_step_child_signal_message_state_and_result(rig, na
 def test_a_response_in_a_history_is_refused_by_name_and_its_dump_arrives(library):
     if library == "openai":
         kind = kind_of("openai.types.chat:ChatCompletionMessageParam")
-        model = kind_of("openai.types.chat:ChatCompletionMessage")(role="assistant", content="Yes")
+        model = kind_of("openai.types.chat:ChatCompletionMessage")(
+            role="assistant", content="Yes", annotations=[]
+        )
     else:
         kind = kind_of("anthropic.types:MessageParam")
         model = kind_of("anthropic.types:TextBlock")(type="text", text="Yes")
@@ -114,3 +116,13 @@ def test_a_response_in_a_history_is_refused_by_name_and_its_dump_arrives(library
         codec.encode(history(model))
     sent = history(model.model_dump(exclude_none=True))
     assert codec.decode(codec.encode(sent)) == sent
+
+
+@pytest.mark.parametrize(
+    "name", ["openai.types.chat:ChatCompletionMessageParam", "anthropic.types:MessageParam"]
+)
+def test_a_model_may_have_messages_with_parts(name):
+    kind = create_model("Chat", messages=list[kind_of(name)])
+    messages = [{"role": "user", "content": [{"type": "text", "text": "Why?"}]}]
+    codec = Signal("chat", kind)._codec
+    assert codec.decode(codec.encode(kind(messages=messages))).messages == messages

@@ -14,8 +14,7 @@ from gaia_grpc.errors import (
     TaskNotDoneError,
     UndecodableError,
 )
-from tests.services.test_flow_remedies import status_once
-from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
+from tests.services.test_flow_remedies import rig, status_once  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked
 from tests.support.served_peer import TIMEOUT_S
 
@@ -155,6 +154,6 @@ async def test_a_task_without_steps_or_with_deleted_children_is_refused(rig, ess
             await rig.mark.replay(child.task_id)
         with pytest.raises(NotFoundError):
             await rig.mark.replay(handle.task_id)
-        await rig.tasks.delete_all(task_filter(task_type="mark", include_children=True))
+        await rig.tasks.delete_all(task_filter(task_type="mark"))
         with pytest.raises(FailedPreconditionError, match="children have expired"):
             await essay.replay(handle.task_id)

@@ -31,7 +31,7 @@ class Branch(asyncio.Task[Any]):
 
 
 class _IdleLoop:
-    """Shows what another factory, such as Sentry's, makes of a coroutine. It runs nothing."""
+    """Shows what Sentry's or the eager factory makes of a coroutine. It runs nothing."""
 
     def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
         self._loop, self.is_eager = loop, False
@@ -48,10 +48,14 @@ class _IdleLoop:
 
 
 class BranchFactory:
-    """A task factory. An earlier one creates all other tasks, and may wrap a branch."""
+    """A task factory. An earlier one creates all other tasks."""
 
     def __init__(self, previous: Factory | None) -> None:
         self.previous = previous
+
+    def __getattr__(self, name: str) -> Any:
+        """anyio and Sentry recognize a factory by its attributes."""
+        return getattr(self.previous, name)
 
     def __call__(self, loop: Any, coroutine: Any, **options: Any) -> Any:
         return create_task(self.previous, loop, coroutine, **options)
@@ -66,7 +70,9 @@ def create_task(factory: Factory | None, loop: Any, coroutine: Any, **options: A
     if isinstance(creator := asyncio.current_task(loop), Branch):
         counts, number = creator.counts, creator.number % 4_093 << _CREATOR_SHIFT
     counts[name] = count = counts.get(name, 0) + 1
-    if factory is not None:
+    # Another factory may keep its tasks and wait for them, so it must not get one that never runs.
+    is_eager = getattr(factory, "__code__", None) is asyncio.eager_task_factory.__code__
+    if factory is not None and (is_eager or hasattr(factory, "_is_sentry_task_factory")):
         model = factory(idle := _IdleLoop(loop), coroutine, **options)
         model._log_destroy_pending = False
         coroutine = model.get_coro()

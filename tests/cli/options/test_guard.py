@@ -54,6 +54,9 @@ ELSEWHERE = {
         "cli/test_check_of_flows.py::"
         "test_the_check_names_flows_that_no_longer_fit_and_changes_nothing"
     ),
+    "tasks requeue --discard-messages": (
+        "cli/test_flows.py::test_a_requeue_from_the_start_discards_unread_messages_only_if_told"
+    ),
     "up --restart": "cli/test_up.py::test_a_killed_peer_is_told_and_started_again_where_asked",
     "bench --json --out": (
         "cli/options/test_results.py::test_bench_writes_to_its_folder_and_prints_json"

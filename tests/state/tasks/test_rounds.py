@@ -1,5 +1,7 @@
 """ContinueAsNew: what a task keeps for its next round, and what begins anew."""
 
+import random
+
 import pytest
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
@@ -527,3 +529,29 @@ def test_children_are_still_cancelled_after_their_flow_has_expired(monkeypatch):
         log.advance(1)
     assert not is_kept(log, flow.task_id)
     assert log.task(oldest_id).last_error.endswith("has failed or was cancelled")
+
+
+@pytest.mark.parametrize("seed", range(30))
+def test_requeues_from_the_start_keep_exactly_the_unread_messages(seed):
+    draw, log, unread = random.Random(seed), RoundLog(), []
+    flow_id = log.enqueue("flow")
+    for number in range(25):
+        action = draw.choice(["post", "post", "read", "round", "keep", "keep", "discard"])
+        if action == "post":
+            unread.append(name := f"m{number}")
+            assert log.post(flow_id, name) == "stored"
+            continue
+        if action == "round" and unread and seed % 2:
+            log.do(release_task=log.held(log.next_round(log.take("flow"), chat=1)))
+            del unread[0]
+        elif action == "read" and unread:
+            log.wait_for(log.take("flow"), 1)
+            del unread[0]
+        log.cancel_and_requeue(flow_id, from_start=True, discard_messages=action == "discard")
+        unread = [] if action == "discard" else unread
+        log.check_indexes()
+        log.check_snapshots()
+        assert log.keys(log.task(flow_id)) == [f"chat/{each}//message" for each in unread]
+    log.do(cancel_task={"task_id": flow_id})
+    log.advance(400 * 24 * HOUR_MS)
+    log.check_indexes()

@@ -4,6 +4,7 @@ A check replays a real flow with new code, and code outside steps really runs. S
 an outcome that no worker has seen, and at the last stored one if the flow may have failed there.
 """
 
+import asyncio
 from collections.abc import Callable
 
 from gaia.task.v1 import task_pb2
@@ -37,6 +38,13 @@ class CheckStops:
         """
         self._order.withdraw(call)
         await self._open_waits.wait_or_suspend(call, call.name, _Suspend())
+
+    async def stop_at_new_step(self, call: Call) -> None:
+        """A completed task has not stored a timeout that only its return has followed."""
+        is_completed = self._children.claim.task.state == task_pb2.TASK_STATE_COMPLETED
+        if is_completed and await self._open_waits.is_under_timer(call):
+            await asyncio.Event().wait()
+        await self.stop(call)
 
     async def stop_at_unseen_step(self, call: Call) -> None:
         """Stops if the step has finished only after the end of the last run."""

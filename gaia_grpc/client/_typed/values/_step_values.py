@@ -65,6 +65,7 @@ class StepCodec:
         """Returns the keys for the step's line."""
         if isinstance(value, StorableHandle):
             return store_handle(value)
+        value = self._codec.reusable(value) if self._codec else value
         try:
             entry, changes = self._entry_of(value)
         except InvalidArgumentError as error:

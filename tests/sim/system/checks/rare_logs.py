@@ -138,7 +138,10 @@ def troubled_chat():
     log.do(release_task=held | {"hold_reason": "unfit", "unfit_signal": "verdict"})
     log.do(enqueue_tasks={"tasks": [chat | {"account": "lab"}], "ensure": True})
     log.advance(1_000)
-    log.fail(_take(log, session, "chat"), permanent=True, error_type="BudgetSpent")
+    flow = _take(log, session, "chat")
+    log.do(add_wait=log.held(flow, signal="verdict", duration_ms=9_000, about=b"a draft"))
+    [wait] = log.query(list_tasks={"parent_task_id": flow.task_id}).list_tasks.tasks
+    log.fail(flow, permanent=True, error_type="BudgetSpent", raised={"child_ids": [wait.task_id]})
     return log
 
 
