@@ -139,12 +139,12 @@ async def check_privacy(operator, credentials, sites):
 
     assert [len(each) for each in await pages_for("second")] == [1, 1]
     assert await pages_for("reader") == [[b""]] * 4
-    exported = (await operator.classrooms.export_student_data("ana")).tasks
+    exported = (await operator.classrooms.export_student_data("ana", same_people=True)).tasks
     open_waits = [each for each in exported if each.state == TASK_STATE_SCHEDULED]
     assert {each.checkpoint.decode() for each in open_waits} - {""} == {
         f'"{site.sent[len(site.decided)]}"' for site in sites
     }
-    await operator.classrooms.delete_student_data("ana")
+    await operator.classrooms.delete_student_data("ana", same_people=True)
     for site in sites:
         assert [each async for each in site.answer.waiting(approval)] == []
         assert await site.chat.view("ana", tutor) == (None, [])
