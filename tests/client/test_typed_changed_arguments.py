@@ -142,13 +142,13 @@ async def test_a_further_argument_hides_no_change_and_neither_does_an_older_jour
     with pytest.raises(Fail, match=HELD):
         await attempt(partial(body, "large"), store)
     [line] = lines_of(store)
-    del line["growth"]
+    del line["places"]
     store_lines(store, [line])
     with pytest.raises(Fail, match=HELD):
         await attempt(body, store)
 
 
-@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.parametrize("seed", range(120))
 @in_virtual_time
 async def test_of_branches_that_share_a_list_only_those_are_held_whose_step_changes_it(seed):
     async def ask(name, history):
@@ -158,7 +158,7 @@ async def test_of_branches_that_share_a_list_only_those_are_held_whose_step_chan
         return name
 
     async def branch(name, history):
-        history.append([await step(name, ask, name, history), uuid4()])
+        history.append([await step(name, ask, name, history), uuid4(), "x" * draw.randrange(9)])
 
     async def body():
         history = [["x" * draw.randrange(9), uuid4()]]  # as a new field would, it varies
@@ -176,3 +176,21 @@ async def test_of_branches_that_share_a_list_only_those_are_held_whose_step_chan
         with pytest.raises(Fail, match="changes its argument 2"):
             await attempt(body)
         assert published == []
+
+
+@in_virtual_time
+async def test_a_branch_that_changes_one_number_does_not_hide_the_change_of_another():
+    async def count_tokens(usage):
+        await asyncio.sleep(1)
+        usage["tokens"] += 100
+
+    async def count_calls(usage):
+        await step("call", int)
+        usage["calls"] += 1
+
+    async def body():
+        usage = {"tokens": 0, "calls": 0}
+        await asyncio.gather(step("fill", count_tokens, usage), count_calls(usage))
+
+    with pytest.raises(Fail, match=HELD):
+        await attempt(body)

@@ -3,7 +3,7 @@
 import sys
 from collections import deque
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, make_dataclass
 from pathlib import Path
 from typing import TypedDict
 
@@ -111,6 +111,8 @@ def test_a_model_with_an_iterator_can_be_sent_twice_unless_that_was_read():
 
 
 def test_an_iterator_arrives_whole_or_is_refused():
+    kind = make_dataclass("Marks", [("items", Iterable[int])], slots=True, frozen=True)
+    assert sent(kind, kind(iter([1]))).items == [1]
     assert sent(tuple[Iterable[int]], (map(int, "12"),)) == ([1, 2],)
     for items in (map(int, "12x4"), iter([1, None, 3])):
         with pytest.raises(InvalidArgumentError):

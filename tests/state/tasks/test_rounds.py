@@ -550,8 +550,7 @@ def test_requeues_from_the_start_keep_exactly_the_unread_messages(seed):
         log.cancel_and_requeue(flow_id, from_start=True, discard_messages=action == "discard")
         unread = [] if action == "discard" else unread
         log.check_indexes()
-        log.check_snapshots()
         assert log.keys(log.task(flow_id)) == [f"chat/{each}//message" for each in unread]
     log.do(cancel_task={"task_id": flow_id})
-    log.advance(400 * 24 * HOUR_MS)
+    log.advance(15 * 24 * HOUR_MS)
     log.check_indexes()

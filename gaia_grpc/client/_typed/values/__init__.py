@@ -17,7 +17,7 @@ _zones.py           stores the time zones in it
 _stored_handles.py  stores a handle as such a value
 _models.py          stores and restores the pydantic models in it
 _arguments.py       checksums of a step's arguments, and how a replay compares them
-_contents.py        the checksum by which a step's change of an argument shows
+_contents.py        the data by which a step's change of an argument shows
 _step_errors.py     stores the error of a step
 _error_parts.py     restores its HTTP response, enums and validation problems
 _classes.py         finds a loaded class by its name

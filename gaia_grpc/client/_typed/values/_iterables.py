@@ -78,9 +78,12 @@ def _with_lists(value: Any, seen: set[int]) -> Any:
         items = tuple(_with_lists(each, seen) for each in value)
         return value if all(map(is_, items, value, strict=True)) else items
     seen.add(id(value))
-    is_object = isinstance(value, BaseModel) or dataclasses.is_dataclass(type(value))
-    parts = getattr(value, "__dict__", None) if is_object else value
-    if isinstance(parts, dict | list):
+    if dataclasses.is_dataclass(type(value)):
+        for name in (each.name for each in dataclasses.fields(value)):
+            if (new := _with_lists(part := getattr(value, name, None), seen)) is not part:
+                object.__setattr__(value, name, new)
+    parts: Any = vars(value) if isinstance(value, BaseModel) else value
+    if issubclass(type(parts), dict | list):
         for key, part in list(parts.items() if isinstance(parts, dict) else enumerate(parts)):
             if (new := _with_lists(part, seen)) is not part:
                 parts[key] = new
