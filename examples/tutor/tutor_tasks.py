@@ -66,15 +66,19 @@ async def complete(
         tool_choice="auto" if may_ask else "none",
         stream_options={"include_usage": True},
     )
+    read, written = len(str(messages)) // 4, 0  # an estimate, for a stream that is stopped
     async with client, request as stream:
-        async for event in stream:
-            if event.type == "content.delta":
-                job.write(event.delta)
-        response = stream.current_completion_snapshot
-    if usage := response.usage:
-        read, written = usage.prompt_tokens, usage.completion_tokens
-        cost = read * INPUT_PRICE + written * OUTPUT_PRICE
-        job.use(input_tokens=read, output_tokens=written, cost=cost)
+        try:
+            async for event in stream:
+                if event.type == "content.delta":
+                    job.write(event.delta)
+                    written += 1
+            response = stream.current_completion_snapshot
+            if response.usage:
+                read, written = response.usage.prompt_tokens, response.usage.completion_tokens
+        finally:
+            cost = read * INPUT_PRICE + written * OUTPUT_PRICE
+            job.use(input_tokens=read, output_tokens=written, cost=cost)
     said = response.choices[0].message
     message: ChatCompletionAssistantMessageParam = {"role": "assistant", "content": said.content}
     if said.tool_calls:

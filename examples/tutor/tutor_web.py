@@ -61,13 +61,15 @@ async def history(student: Student) -> dict[str, Any]:
 @api.post("/chat")
 async def say(reply: Reply) -> AsyncIterable[dict[str, Any]]:
     """Sends a line of JSON for each chunk of the reply, and then one with the outcome."""
-    async for chunk in reply.output():
-        yield {"text": chunk.text, "restarted": chunk.restarted}
     try:
-        result = await reply.result()
+        async for chunk in reply.output():
+            yield {"text": chunk.text, "restarted": chunk.restarted}
+        outcome = outcome_of(await reply.result())
     except TaskOutcomeError as error:
-        result = error
-    yield {"outcome": outcome_of(result)}
+        outcome = outcome_of(error)
+    except NotFoundError:  # the student was deleted, so the page must not send her question again
+        outcome = "failed"
+    yield {"outcome": outcome}
 
 
 @api.post("/chat/stop", status_code=204)
@@ -98,8 +100,9 @@ async def decide(task_id: str, is_allowed: Annotated[bool, Body()]) -> None:
 
 @api.exception_handler(GaiaError)
 async def refuse(request: Request, error: GaiaError) -> Response:
-    """After 503 a page repeats its request. 409 is final: another text, or a late decision."""
+    """After 503 a page repeats its request. 409 is final; only a new message resumes a chat."""
     logging.getLogger(__name__).warning("%s failed: %s", request.url.path, error)
     is_late = error.instance_reason in ("SIGNAL_EXPIRED", "TASK_FINISHED")
-    is_final = is_late or isinstance(error, AlreadyExistsError | NotFoundError)
+    has_failed = error.instance_reason == "NO_REPLY" and error.metadata.get("state") != "COMPLETED"
+    is_final = is_late or has_failed or isinstance(error, AlreadyExistsError | NotFoundError)
     return Response(status_code=409 if is_final else 503)

@@ -157,3 +157,24 @@ async def test_a_task_without_steps_or_with_deleted_children_is_refused(rig, ess
         await rig.tasks.delete_all(task_filter(task_type="mark"))
         with pytest.raises(FailedPreconditionError, match="children have expired"):
             await essay.replay(handle.task_id)
+
+
+async def test_a_replay_has_the_apps_lifespan_and_never_returns_another_result(rig):
+    @rig.app.lifespan
+    async def connect():
+        clients["model"] = str.upper
+        yield
+        clients.clear()
+
+    @rig.app.task("shout")
+    async def shout(text: str) -> str:
+        return await step("shout", clients["model"], text) + ending
+
+    clients, ending = {}, "!"
+    async with rig.worker():
+        task = await rig.run(shout, "ice")
+    await rig.app.register(Worker(rig.client, name="only its connection"))
+    assert (await shout.replay(task.task_id), clients) == ("ICE!", {})
+    ending = "?"
+    with pytest.raises(FailedPreconditionError, match="another result"):
+        await shout.replay(task.task_id)

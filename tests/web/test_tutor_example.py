@@ -3,6 +3,7 @@
 import asyncio
 import json
 import os
+import re
 import subprocess
 import sys
 from contextlib import ExitStack
@@ -148,13 +149,13 @@ async def send(page, text):
     await page.get_by_role("button", name="Send").click()
 
 
-async def start_long_chat(tutor, numbers):
+async def start_long_chat(tutor, numbers, **options):
     def exchange(number):
         message = {"id": str(uuid4()), "text": f"question {number}"}
         return {"number": number, "message": message, "reply": "reply", "outcome": "answered"}
 
     async with Client.connect(credentials=tutor.site) as client:
-        names = {"idempotency_key": "student-17", "student_id": "student-17"}
+        names = {"idempotency_key": "student-17", "student_id": "student-17", **options}
         await client.tasks.enqueue("tutor-chat", [*map(exchange, numbers)], codec=JSON, **names)
 
 
@@ -217,6 +218,33 @@ async def test_an_approval_survives_reloads_and_the_loss_of_the_leader(tutor):
         await expect(student.page.locator(".reply")).to_contain_text("allows the solution.: hint")
         await expect(teacher.page.get_by_text("Nobody is waiting.")).to_be_visible()
     assert tutor.bill() == ["The teacher allows the solution."]
+
+
+async def test_a_page_can_resume_a_failed_chat_and_sends_no_erased_question_again(tutor):
+    await start_long_chat(tutor, [], max_retries=1)
+    tutor.start_web()
+    async with open_browser() as browser, visit(browser, tutor.url) as student:
+        page = student.page
+        await send(page, "first")
+        async with tutor.cluster.client() as client:
+            session_id = (await client.sessions.register("broken")).session.session_id
+            while not (await anext(client.tasks.list(task_type="tutor-chat"))).child_count:  # noqa: ASYNC110
+                await asyncio.sleep(0.02)
+            [chat] = (await client.tasks.claim(session_id, task_types=["tutor-chat"])).tasks
+            await client.tasks.fail(chat, "a bug", permanent=True, error_type="StepChanged")
+            await client.sessions.deregister(session_id)
+            await expect(page.locator(".note")).to_contain_text("could not answer")
+            tutor.start_worker()
+            await send(page, "second")
+            replies = ["About first: hint 1.", "About second: hint 2."]
+            await expect(page.locator(".reply")).to_have_text(replies)
+
+            await send(page, "The solution?")
+            await expect(page.locator(".reply").last).to_contain_text("asking your teacher")
+            await client.classrooms.delete_student_data("student-17")
+            await expect(page.locator(".note").last).to_have_text(re.compile("not answer|Stopped"))
+            assert [each async for each in client.tasks.list(student_id="student-17")] == []
+        student.errors[:] = [each for each in student.errors if "409" not in each]
 
 
 async def check_requests(url):

@@ -15,7 +15,7 @@ from gaia_grpc.client.process._loop_thread import LoopCalls, LoopThread, close_a
 from gaia_grpc.client.process.home import is_forked, require_process
 from gaia_grpc.errors import FailedPreconditionError
 
-NO_CLUSTER = "`local` calls no cluster: use map, or a mock"
+NO_CLUSTER = "`local` calls no cluster: use map, or a mock. For a replay, call it in a step"
 
 
 class EnqueueWatcher(Protocol):

@@ -1,13 +1,15 @@
 """Reads a stored task with its children, and runs its function again without changing it."""
 
 import asyncio
-from collections.abc import Container
+from collections.abc import Container, Sequence
 from contextlib import suppress
 from typing import Any
 
 from gaia.access.v1 import access_pb2
 from gaia.task.v1.task_pb2 import TASK_STATE_COMPLETED, GetTaskRequest, Task
 
+from gaia_grpc.client._handlers._hooks import Hook
+from gaia_grpc.client._handlers._lifespan import Lifespan
 from gaia_grpc.client._typed.stand_ins._dry_run import DryClaim
 from gaia_grpc.client._typed.stand_ins._local import failure_of, run_once
 from gaia_grpc.client._worker._hold import Hold
@@ -66,22 +68,26 @@ async def read_for_replay(client: Client, task_id: str, task_type: str) -> Store
     return task, children
 
 
-async def replay(handler: Any, claim: DryClaim) -> bytes:
-    """Returns the result. The claim's stand-in for the cluster can't write."""
+async def replay(handler: Any, claim: DryClaim, hooks: Sequence[Hook] = ()) -> bytes:
+    """Returns the result. `hooks` are those of a worker's life, which may provide its clients."""
     task, claim.children.is_check = claim.task, False
+    lifespan = Lifespan(hooks, on_interrupted=lambda: False)
     try:
-        result = await asyncio.create_task(run_once(handler, claim))
+        context = await lifespan.begin()
+        result = await asyncio.create_task(run_once(handler, claim), context=context.copy())
     except Hold as hold:
+        if task.state == TASK_STATE_COMPLETED and task.child_count:
+            hold.reason += ". Or some of its children have expired"
         raise failure_of(hold) from None
     except _Suspend:
         result = None
     finally:
         claim.abandon("the replay has ended")
+        await lifespan.end()
     if not (result is None or isinstance(result, _NextRound)):
         return result
     if task.state == TASK_STATE_COMPLETED:
-        cause = "its children have expired, or the code now makes a further call"
-        raise FailedPreconditionError(NOT_STORED % (task.task_id, cause))
+        raise other_end(task, "makes a further call")
     if task.state in FINISHED:  # a journal forgets the error of the step that a requeue repeats
         raise outcome_error(task)
     raise TaskNotDoneError(
@@ -90,3 +96,8 @@ async def replay(handler: Any, claim: DryClaim) -> bytes:
         task_type=task.task_type,
         state=state_word(task),
     )
+
+
+def other_end(task: Task, difference: str) -> FailedPreconditionError:
+    cause = f"it {difference}, so its children have expired, or it depends on more than its steps"
+    return FailedPreconditionError(NOT_STORED % (task.task_id, cause))

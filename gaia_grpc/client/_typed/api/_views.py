@@ -51,7 +51,7 @@ class SignalWait[R, A]:
 
     @property
     def about(self) -> A | None:
-        """What the flow waits for; None if it does not say. Raises `UndecodableError`."""
+        """What it waits for; None without one, and for a reader. Raises `UndecodableError`."""
         return self._signal._decode_about(self._about) if self._about else None
 
 
