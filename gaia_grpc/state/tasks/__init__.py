@@ -20,6 +20,7 @@
     filters.py           the conditions that a list and a bulk action share
     students.py          finds the tasks that name a student; forgetting.py deletes them
     output.py            the output that an attempt writes and callers read
+    stored_output.py     changes that output
     dependencies.py      tasks that wait for others; causes.py has their errors
     children.py          the children of each task
     child_outcomes.py    which failed children a flow has used, and which are requeued with it

@@ -124,7 +124,7 @@ def test_only_the_store_sets_the_fields_of_a_task() -> None:
     # A field that is set in another module would bypass the snapshot that is being taken.
     fields = {name for name in Task.__slots__ if name != "timer"}
     parts = ("store", "history", "expiry", "counts", "sections", "record", "codec", "holds")
-    parts += ("earlier_output", "replies", "accounts", "resuming")
+    parts += ("earlier_output", "replies", "accounts", "resuming", "stored_output")
     allowed = {f"tasks/{name}.py" for name in parts}
     found = [
         f"{path.relative_to(STATE)}:{node.lineno}"
