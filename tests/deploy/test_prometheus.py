@@ -300,6 +300,34 @@ def test_the_dashboard_does_not_count_the_end_of_a_watch_as_a_failure(tmp_path):
     promtool("test", "rules", tmp_path / "tests.yml")
 
 
+@pytest.mark.parametrize(
+    ("title", "metric", "shown"),
+    [
+        ("Completed tasks by type", "completed_total", 1),
+        ("Failed attempts by type", "attempts_failed_total", 1),
+        ("Tasks that failed for good, by type", "dead_lettered_total", 1),
+        ("Cost an hour by type", "cost_total", 3600),
+        ("Time in the queue by type", "queue_seconds_bucket", 5),
+        ("Time at work by type", "work_seconds_bucket", 5),
+    ],
+)
+def test_the_dashboard_counts_a_type_once_for_all_peers(tmp_path, title, metric, shown):
+    panels = json.loads((DEPLOY / "grafana/gaia.json").read_text())["panels"]
+    [target] = [each["targets"][0] for each in panels if each["title"] == title]
+    query = target["expr"].replace("$job", "gaia").replace("$__rate_interval", "5m")
+    name = f'gaia_task_type_{metric}{{job="gaia",type="mark"'
+    inputs = [
+        {"series": f'{name},instance="{peer}"{bucket}}}', "values": "0+60x10"}
+        for peer in "abc"
+        for bucket in ((',le="10"', ',le="+Inf"') if metric.endswith("bucket") else ("",))
+    ]
+    samples = [{"labels": '{type="mark"}', "value": shown}]
+    check = {"expr": query, "eval_time": "10m", "exp_samples": samples}
+    test = {"interval": "1m", "input_series": inputs, "promql_expr_test": [check]}
+    (tmp_path / "tests.yml").write_text(json.dumps({"tests": [test]}))
+    promtool("test", "rules", tmp_path / "tests.yml")
+
+
 def test_the_manual_lists_each_rule():
     page = (ROOT / "docs/reference/prometheus.md").read_text()
     listed = re.findall(r"^\| `(Gaia\w+)`", page, re.M)

@@ -27,7 +27,9 @@ from gaia_grpc.services.monitoring.certificates import ServedCertificates
 from gaia_grpc.services.monitoring.page import MetricsPage
 from gaia_grpc.services.monitoring.reading import Reader
 from gaia_grpc.state.base.commands import FEATURE_LEVEL
+from gaia_grpc.state.tasks.type_totals import MOST_TYPES
 from gaia_grpc.tls.folder import TlsFolder, create
+from tests.state.tasks.metered import MeteredLog
 from tests.support.local_cluster import until
 from tests.support.secure_peer import serve_school
 from tests.support.served_peer import TIMEOUT_S, ServedPeer, failure_of, peer_config, serve_peer
@@ -273,6 +275,41 @@ async def test_the_rules_and_the_dashboard_ask_only_for_what_there_is() -> None:
         assert asked <= names, path
 
 
+def test_each_type_has_its_counters_and_times() -> None:
+    log = MeteredLog()
+    session = log.worker("")
+    log.fill(4, max_retries=0)
+    log.enqueue(max_retries=1)
+    log.advance(2_000)
+    for _ in range(3):
+        [task] = log.claim(session)
+        log.advance(500)
+        log.finish(task, cost_micros=250_000)
+    for _ in range(2):
+        log.fail(log.claim(session)[0])
+    types = log.ask(count_records={}).count_records.task_types
+    found = {
+        (each.name.removeprefix("gaia_task_type_"), *each.labels.values()): each.value
+        for family in families._of_types(types)
+        for each in family.samples
+    }
+    wanted = {
+        ("completed_total", "grade"): 3,
+        ("attempts_failed_total", "grade"): 2,
+        ("dead_lettered_total", "grade"): 1,
+        ("cost_total", "grade"): 0.75,
+        ("queue_seconds_sum", "grade"): 2 + 2.5 + 3 + 3.5 + 3.5,
+        ("queue_seconds_bucket", "grade", "1.0"): 0,
+        ("queue_seconds_bucket", "grade", "2.5"): 2,
+        ("work_seconds_sum", "grade"): 1.5,
+        ("work_seconds_bucket", "grade", "0.25"): 2,
+        ("work_seconds_count", "grade"): 5,
+    }
+    assert {key: found[key] for key in wanted} == wanted
+    most = len(found) * (MOST_TYPES + 1)
+    assert f"at most {most:,} series" in (DEPLOY / "../docs/reference/prometheus.md").read_text()
+
+
 async def test_types_of_tasks_beyond_the_limit_share_one_label(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
@@ -382,3 +419,5 @@ async def test_a_starting_peer_shows_no_counter_that_has_fallen(has_state, has_c
     assert {"gaia_writable", "gaia_raft_leader_changes_total"} <= names
     assert ("gaia_tasks" in names) == has_state
     assert ("gaia_tasks_enqueued_total" in names) == has_caught_up
+    assert ("gaia_task_type_completed_total" in names) == has_caught_up
+    assert ("gaia_task_type_work_seconds_count" in names) == has_caught_up

@@ -49,7 +49,11 @@ STAYS = {
     "SourceRecord": "touched_ms",
     "TaskAge": "base_ms interval_ms",
     "TaskCounters": "finished_due_ms policy_due_ms",
-    "TaskRecord": "claim_expire_ms delay_ms finish_work_ms hold_delay_ms idle_ms round_end_work_ms",
+    "TaskRecord": (
+        "claim_expire_ms since_work_ms delay_ms finish_work_ms hold_delay_ms idle_ms "
+        "round_end_work_ms"
+    ),
+    "TaskTypeTotals": "queue_ms work_ms",
     "WaitCounters": "granted_due_ms",
     "WaitRecord": "deadline_ms accept_by_ms accept_ms",
 }

@@ -54,6 +54,7 @@ class CountTable:
                 answers=_messages(store.by_standing()),
                 unevictable_answer_bytes=store.size_bytes - store.evictable_bytes,
                 longest_pending_ms=self._tasks.longest_pending_ms(now_ms),
+                task_types=self._tasks.type_totals(),
                 memory=self._memory.messages(),
             )
         )

@@ -34,6 +34,7 @@
     holds.py             tasks that no worker's code fits
     encoding.py          tasks and results as bytes; views.py adds what queries ask for
     store.py             every move of a task between its states; counts.py counts them
+    type_totals.py       the counters and times of each type, for monitoring
     lookup.py            finds tasks by id, number or key
     history.py           the events and the last error of each task
     record.py            one task; optional_fields.py for fields that few tasks have

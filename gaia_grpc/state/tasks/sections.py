@@ -45,6 +45,7 @@ class TaskSections:
             deletion_index=store.deletion_index,
             usage_total=store.metering.total.message(),
             evictions=store.memory.evictions.records(),
+            types=store.type_totals.messages(),
             **store.totals.by_field(),
             **store.expiry.finished.counters(),
         ).SerializeToString(deterministic=True)
@@ -56,6 +57,7 @@ class TaskSections:
         store.last_token = counters.last_token
         store.deletion_index = counters.deletion_index
         store.totals.restore(counters)
+        store.type_totals.restore(counters.types)
         store.memory.evictions.restore(counters.evictions)
         store.lines.last_turn = counters.last_turn
         store.metering.total = amount_of(counters.usage_total)

@@ -12,6 +12,7 @@ from gaia.classroom.v1 import student_data_pb2 as _student_data_pb2
 from gaia.cluster.v1 import cluster_pb2 as _cluster_pb2
 from gaia.command.v1 import command_pb2 as _command_pb2
 from gaia.command.v1 import join_record_pb2 as _join_record_pb2
+from gaia.command.v1 import snapshot_pb2 as _snapshot_pb2
 from gaia.join.v1 import join_pb2 as _join_pb2
 from gaia.lesson.v1 import lesson_pb2 as _lesson_pb2
 from gaia.lock.v1 import lock_pb2 as _lock_pb2
@@ -573,6 +574,7 @@ class CountRecordsResult(_message.Message):
     LONGEST_PENDING_MS_FIELD_NUMBER: _builtins.int
     MEMORY_FIELD_NUMBER: _builtins.int
     UNEVICTABLE_ANSWER_BYTES_FIELD_NUMBER: _builtins.int
+    TASK_TYPES_FIELD_NUMBER: _builtins.int
     longest_pending_ms: _builtins.int
     """Time for which the pending task that waits longest has been pending, within a second; 0 if no
     task is pending.
@@ -599,6 +601,10 @@ class CountRecordsResult(_message.Message):
     def memory(self) -> _containers.RepeatedCompositeFieldContainer[_cluster_pb2.TableMemory]:
         """The tables that a setting bounds in bytes."""
 
+    @_builtins.property
+    def task_types(self) -> _containers.RepeatedCompositeFieldContainer[_snapshot_pb2.TaskTypeTotals]:
+        """The totals of each type of task, sorted."""
+
     def __init__(
         self,
         *,
@@ -609,10 +615,11 @@ class CountRecordsResult(_message.Message):
         longest_pending_ms: _builtins.int = ...,
         memory: _abc.Iterable[_cluster_pb2.TableMemory] | None = ...,
         unevictable_answer_bytes: _builtins.int = ...,
+        task_types: _abc.Iterable[_snapshot_pb2.TaskTypeTotals] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "longest_pending_ms", b"longest_pending_ms", "memory", b"memory", "operational_alerts", b"operational_alerts", "sessions", b"sessions", "student_alerts", b"student_alerts", "unevictable_answer_bytes", b"unevictable_answer_bytes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "longest_pending_ms", b"longest_pending_ms", "memory", b"memory", "operational_alerts", b"operational_alerts", "sessions", b"sessions", "student_alerts", b"student_alerts", "task_types", b"task_types", "unevictable_answer_bytes", b"unevictable_answer_bytes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

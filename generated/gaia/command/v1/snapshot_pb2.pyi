@@ -1031,6 +1031,7 @@ class TaskCounters(_message.Message):
     EVICTIONS_FIELD_NUMBER: _builtins.int
     UNCHECKED_FINISHED_FIELD_NUMBER: _builtins.int
     UNCHECKED_BY_POLICY_FIELD_NUMBER: _builtins.int
+    TYPES_FIELD_NUMBER: _builtins.int
     last_number: _builtins.int
     """Number of the newest task."""
     last_token: _builtins.int
@@ -1069,6 +1070,10 @@ class TaskCounters(_message.Message):
     def evictions(self) -> _containers.RepeatedCompositeFieldContainer[Global___EvictionRecord]:
         """The kinds of early evictions that have happened, sorted."""
 
+    @_builtins.property
+    def types(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskTypeTotals]:
+        """The totals of each type, sorted. From feature level 34."""
+
     def __init__(
         self,
         *,
@@ -1088,14 +1093,73 @@ class TaskCounters(_message.Message):
         evictions: _abc.Iterable[Global___EvictionRecord] | None = ...,
         unchecked_finished: _builtins.int = ...,
         unchecked_by_policy: _builtins.int = ...,
+        types: _abc.Iterable[Global___TaskTypeTotals] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["usage_total", b"usage_total"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "deletion_index", b"deletion_index", "enqueued_total", b"enqueued_total", "evictions", b"evictions", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "unchecked_by_policy", b"unchecked_by_policy", "unchecked_finished", b"unchecked_finished", "usage_total", b"usage_total"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["claims_total", b"claims_total", "completed_total", b"completed_total", "dead_letters_total", b"dead_letters_total", "deletion_index", b"deletion_index", "enqueued_total", b"enqueued_total", "evictions", b"evictions", "failed_attempts_total", b"failed_attempts_total", "finished_due_ms", b"finished_due_ms", "last_number", b"last_number", "last_token", b"last_token", "last_turn", b"last_turn", "policy_due_ms", b"policy_due_ms", "purged_total", b"purged_total", "types", b"types", "unchecked_by_policy", b"unchecked_by_policy", "unchecked_finished", b"unchecked_finished", "usage_total", b"usage_total"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___TaskCounters: _TypeAlias = TaskCounters  # noqa: Y015
+
+@_typing.final
+class TaskTypeTotals(_message.Message):
+    """TaskTypeTotals counts what the tasks of one type have done."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_TYPE_FIELD_NUMBER: _builtins.int
+    COMPLETED_FIELD_NUMBER: _builtins.int
+    FAILED_ATTEMPTS_FIELD_NUMBER: _builtins.int
+    DEAD_LETTERS_FIELD_NUMBER: _builtins.int
+    COST_MICROS_FIELD_NUMBER: _builtins.int
+    QUEUE_MS_FIELD_NUMBER: _builtins.int
+    QUEUE_COUNTS_FIELD_NUMBER: _builtins.int
+    WORK_MS_FIELD_NUMBER: _builtins.int
+    WORK_COUNTS_FIELD_NUMBER: _builtins.int
+    task_type: _builtins.str
+    """The type, or "*" for all that have no record of their own."""
+    completed: _builtins.int
+    """Tasks that were completed."""
+    failed_attempts: _builtins.int
+    """Attempts that ended by a failure, an expiry or a lost session."""
+    dead_letters: _builtins.int
+    """Tasks that became FAILED."""
+    cost_micros: _builtins.int
+    """Cost of the attempts that have ended."""
+    queue_ms: _builtins.int
+    """Sum of the times for which a task was PENDING before a claim, in work time."""
+    work_ms: _builtins.int
+    """Sum of the lengths of the claims that have ended, in work time."""
+    @_builtins.property
+    def queue_counts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The number of these times in each bucket; common/histogram.py has the bounds."""
+
+    @_builtins.property
+    def work_counts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The number of these lengths in each bucket."""
+
+    def __init__(
+        self,
+        *,
+        task_type: _builtins.str = ...,
+        completed: _builtins.int = ...,
+        failed_attempts: _builtins.int = ...,
+        dead_letters: _builtins.int = ...,
+        cost_micros: _builtins.int = ...,
+        queue_ms: _builtins.int = ...,
+        queue_counts: _abc.Iterable[_builtins.int] | None = ...,
+        work_ms: _builtins.int = ...,
+        work_counts: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["completed", b"completed", "cost_micros", b"cost_micros", "dead_letters", b"dead_letters", "failed_attempts", b"failed_attempts", "queue_counts", b"queue_counts", "queue_ms", b"queue_ms", "task_type", b"task_type", "work_counts", b"work_counts", "work_ms", b"work_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskTypeTotals: _TypeAlias = TaskTypeTotals  # noqa: Y015
 
 @_typing.final
 class EvictionRecord(_message.Message):
@@ -1305,6 +1369,7 @@ class TaskRecord(_message.Message):
     UNFIT_SIGNAL_FIELD_NUMBER: _builtins.int
     STATES_RAISED_FIELD_NUMBER: _builtins.int
     RAISED_CHILDREN_FIELD_NUMBER: _builtins.int
+    SINCE_WORK_MS_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Number in the id."""
     task_type: _builtins.str
@@ -1451,6 +1516,8 @@ class TaskRecord(_message.Message):
     """The signal for whose value it is held."""
     states_raised: _builtins.bool
     """Whether `raised_children` counts. Otherwise the ids in its last error do."""
+    since_work_ms: _builtins.int
+    """Work time at which it last became PENDING or CLAIMED. From feature level 34."""
     @_builtins.property
     def history(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskEventRecord]:
         """Events, oldest first, without the one for its creation."""
@@ -1561,10 +1628,11 @@ class TaskRecord(_message.Message):
         unfit_signal: _builtins.str = ...,
         states_raised: _builtins.bool = ...,
         raised_children: _abc.Iterable[_builtins.int] | None = ...,
+        since_work_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["share", b"share"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "answered", b"answered", "asked", b"asked", "available_ms", b"available_ms", "backlog_scope", b"backlog_scope", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "closes", b"closes", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "ensured", b"ensured", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "finish_work_ms", b"finish_work_ms", "follows_policy", b"follows_policy", "has_key", b"has_key", "headers", b"headers", "history", b"history", "hold_delay_ms", b"hold_delay_ms", "hold_reason", b"hold_reason", "idle_ms", b"idle_ms", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "next_account", b"next_account", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "raised_children", b"raised_children", "read_scope", b"read_scope", "reply_scope", b"reply_scope", "reply_to", b"reply_to", "requeue_from", b"requeue_from", "result", b"result", "resumable", b"resumable", "retry_count", b"retry_count", "round", b"round", "round_end_offsets", b"round_end_offsets", "round_end_work_ms", b"round_end_work_ms", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "state", b"state", "states_raised", b"states_raised", "student_id", b"student_id", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unfit_signal", b"unfit_signal", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["affinity", b"affinity", "ancestry", b"ancestry", "answered", b"answered", "asked", b"asked", "available_ms", b"available_ms", "backlog_scope", b"backlog_scope", "behind", b"behind", "cancel_id", b"cancel_id", "checkpoint", b"checkpoint", "children_after", b"children_after", "claim_expire_ms", b"claim_expire_ms", "claim_token", b"claim_token", "closes", b"closes", "create_ms", b"create_ms", "deadline_ms", b"deadline_ms", "delay_ms", b"delay_ms", "depends_on", b"depends_on", "digest", b"digest", "dropped_output_bytes", b"dropped_output_bytes", "earlier_output_bytes", b"earlier_output_bytes", "ended_by", b"ended_by", "ensured", b"ensured", "epoch", b"epoch", "expired", b"expired", "failed_by", b"failed_by", "finish_work_ms", b"finish_work_ms", "follows_policy", b"follows_policy", "has_key", b"has_key", "headers", b"headers", "history", b"history", "hold_delay_ms", b"hold_delay_ms", "hold_reason", b"hold_reason", "idle_ms", b"idle_ms", "kept_output_bytes", b"kept_output_bytes", "key", b"key", "key_principal", b"key_principal", "last_error", b"last_error", "last_error_type", b"last_error_type", "lost_sessions", b"lost_sessions", "max_retries", b"max_retries", "news", b"news", "next_account", b"next_account", "number", b"number", "output", b"output", "output_token", b"output_token", "owner", b"owner", "parent", b"parent", "payload", b"payload", "payload_evicted", b"payload_evicted", "priority", b"priority", "progress_micro", b"progress_micro", "raised_children", b"raised_children", "read_scope", b"read_scope", "reply_scope", b"reply_scope", "reply_to", b"reply_to", "requeue_from", b"requeue_from", "result", b"result", "resumable", b"resumable", "retry_count", b"retry_count", "round", b"round", "round_end_offsets", b"round_end_offsets", "round_end_work_ms", b"round_end_work_ms", "round_ms", b"round_ms", "schedule", b"schedule", "school_id", b"school_id", "session_id", b"session_id", "share", b"share", "since_work_ms", b"since_work_ms", "state", b"state", "states_raised", b"states_raised", "student_id", b"student_id", "task_type", b"task_type", "traceback", b"traceback", "unconfirmed_bytes", b"unconfirmed_bytes", "unfit_signal", b"unfit_signal", "unread_messages", b"unread_messages", "update_ms", b"update_ms", "used_children", b"used_children", "waited_retries", b"waited_retries", "waiting_for", b"waiting_for"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
