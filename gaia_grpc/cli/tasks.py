@@ -41,6 +41,7 @@ from gaia_grpc.cli.task_view import (
     STATES,
     parse_state,
     print_holds,
+    print_steps,
     retries_text,
     show_task,
     state_text,
@@ -218,12 +219,19 @@ def explain_assignment(
 @app.command("get")
 def get_task(
     task_id: TaskArgument,
+    steps: Annotated[
+        bool,
+        typer.Option("--steps", help="Print only each step's value or error, as a line of JSON."),
+    ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
     """Show one task with its waits, finished steps, traceback and history."""
     request = task_pb2.GetTaskRequest(task_id=task_id)
     task = ask(cluster, lambda peer: peer.tasks.GetTask, request).task
+    if steps:
+        print_steps(task)
+        return
     children: Sequence[task_pb2.Task] = ()
     if task.open_child_count and not json_output:
         listing = task_pb2.ListTasksRequest(
