@@ -68,6 +68,9 @@ def put_schedule(
     fair_key: task_options.FairKey = "",
     account: task_options.Account = "",
     student: task_options.Student = None,
+    no_student_data: Annotated[
+        bool, typer.Option("--no-student-data", help="Declare that its tasks hold no student data.")
+    ] = False,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -91,6 +94,7 @@ def put_schedule(
         time_zone=time_zone,
         allow_overlap=allow_overlap,
         missed_runs=missed_runs_of(missed_runs),
+        no_student_data=no_student_data,
     )
     request = task_pb2.PutScheduleRequest(schedule=schedule)
     _show(ask(cluster, lambda peer: peer.tasks.PutSchedule, request).schedule, json_output)

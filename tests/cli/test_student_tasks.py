@@ -86,3 +86,25 @@ async def test_the_commands_cover_her_tasks_and_name_what_they_can_not(run, monk
         assert declared.split()[-3:] == ["30d", "Bounced", "none"]
         for command in ("forget-student ben --yes", "export-student ben"):
             assert "name no student" not in (await run(f"classrooms {command}")).err
+
+
+async def test_a_worker_declares_its_schedule_in_a_secure_cluster(run, monkeypatch, tmp_path):
+    nightly = App()
+
+    @nightly.task("clean-up")
+    async def clean_up(_: None) -> None:
+        pass
+
+    async with Cluster(1, secure=True) as cluster:
+        monkeypatch.setenv("GAIA_CLUSTER", cluster.addresses[0])
+        monkeypatch.setenv("GAIA_CREDENTIALS", str(cluster.credentials))
+        await run(f"access add cleaner --role worker --to {tmp_path}")
+        async with Client.connect(credentials=tmp_path / "cleaner.json") as client:
+            for declares, code in ((False, 3), (True, 0)):
+                spec = clean_up.spec(None)
+                nightly.schedule("nightly", spec, every=300 * 86_400, no_student_data=declares)
+                await nightly.register(Worker(client, name="cleaner"))
+                await client.schedules.trigger("nightly")
+                await run("classrooms export-student ana", code)
+            await client.tasks.enqueue("clean-up", b"null")
+        assert "Their types: clean-up." in (await run("classrooms export-student ana", 3)).err

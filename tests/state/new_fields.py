@@ -27,6 +27,7 @@ NOT_FOR_APPLY = (
     "trace_parent",
     "import_results.source.lead_times_ms",
     "put_task_policy.no_student_data",  # only queries read it
+    "put_schedule.no_student_data",  # the same
     "enqueue_child_tasks.tasks.student_id",  # it can only refuse; see tasks/test_students.py
     "complete_tasks.completions.refuse_unread",  # so can this; see tasks/test_dialogs.py
 )

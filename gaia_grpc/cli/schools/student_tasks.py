@@ -21,7 +21,8 @@ def note_uncertain(uncertain: UncertainTasks, student: str, outcome: str) -> Non
             f"{outcome}: tasks or schedules that name no student, and may hold data of {student}. "
             f"Their types: {', '.join(types)}. Look at them with `gaia tasks list --type TYPE` and "
             "`gaia schedules list`, and let their app set student_id. If a type holds no student "
-            "data, run `gaia tasks policy put TYPE --no-student-data`"
+            "data, run `gaia tasks policy put TYPE --no-student-data`, or let its schedule "
+            "declare no_student_data"
         )
     if WAIT_TYPE in types:
         print_note(

@@ -74,6 +74,7 @@ class SchedulesApi:
         time_zone: str = "",
         allow_overlap: bool = False,
         missed_runs: Literal["latest", "all", "none"] = "latest",
+        no_student_data: bool = False,
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> task_pb2.PutScheduleResponse:
@@ -87,6 +88,7 @@ class SchedulesApi:
             time_zone: that of `cron`, like `Europe/Berlin`; by default UTC.
             allow_overlap: creates a task even if the last one is unfinished.
             missed_runs: which runs it catches up on after an outage.
+            no_student_data: declares that its tasks hold no data of a student unless they name one.
             request_id: makes a repeated call of yours safe; by default a new one.
             timeout: seconds for the whole call.
         """
@@ -98,6 +100,7 @@ class SchedulesApi:
             time_zone=time_zone,
             allow_overlap=allow_overlap,
             missed_runs=missed_runs_of(missed_runs),
+            no_student_data=no_student_data,
         )
         request = task_pb2.PutScheduleRequest(schedule=schedule, request_id=request_id)
         response: task_pb2.PutScheduleResponse = await self._connection.call(

@@ -61,8 +61,14 @@ class StudentTasks:
 
     def uncertain(self, student_id: str) -> UncertainTasks | None:
         """Describes what may be the student's, and is not in reach; None if there is nothing."""
-        types = {task.task_type for _, _, task in self.schedules.templates() if not task.student_id}
-        types = {*types, *self.tasks.unnamed_types()}.difference(OWN_TYPES)
+        types, declared = set[str](), []
+        for name, _, task in self.schedules.templates():
+            # Any worker may put a schedule, so it can't speak for the other tasks of its type.
+            if self.schedules.holds_no_student_data(name):
+                declared.append((name, task.task_type))
+            elif not task.student_id:
+                types.add(task.task_type)
+        types = {*types, *self.tasks.unnamed_types(declared)}.difference(OWN_TYPES)
         listed = [each for each in sorted(types) if not self.tasks.holds_no_student_data(each)]
         count = 0
         if (sight := self._context.sight) is not None and not sight.sees_school(""):

@@ -32,6 +32,13 @@ class StudentIndex:
         self._keys = SortedKeys[tuple[str, str, str, int]]()
         self.by_type: dict[str, int] = {}
         """The number of tasks that name any student; never 0."""
+        self.unnamed_runs: dict[tuple[str, str], int] = {}
+        """By schedule and type, the number of its tasks that name none; never 0."""
+
+    def count_unnamed_run(self, task: Task, change: int) -> None:
+        key = task.schedule, task.task_type
+        if count := self.unnamed_runs.pop(key, 0) + change:
+            self.unnamed_runs[key] = count
 
     def add(self, task: Task) -> None:
         self._keys.add(_key(task))

@@ -223,6 +223,43 @@ def test_types_without_a_student_are_listed_until_their_policy_declares_them():
     assert not deletion(log).HasField("uncertain_tasks")
 
 
+def test_a_schedule_declares_only_its_own_tasks():
+    log = FlowLog()
+
+    def put(name="nightly", task_type="flow", declares=True, **task):
+        body = {"name": name, "task": {"task_type": task_type, **task}, "interval": MINUTE}
+        log.do(put_schedule={**body, "no_student_data": declares})
+
+    def trigger():
+        return log.do(trigger_schedule={"name": "nightly"}).tasks.tasks[0].task_id
+
+    def remove(task_id):
+        log.do(cancel_task={"task_id": task_id})
+        assert bulk(log, "DELETE", state=CANCELLED)[0] == (1, 0)
+
+    def types():
+        check_equal(log.machine, twin := restored(whole(log.machine)))
+        log.machine = twin
+        return deletion(log).uncertain_tasks.unnamed_task_types
+
+    put(student_id=BEN), trigger()
+    put(declares=False), trigger()
+    assert types() == ["flow"]
+    put(), remove(trigger())
+    other = log.enqueue("flow")
+    assert types() == ["flow"]
+    remove(other)
+    assert types() == []
+    put("weekly", declares=False)
+    assert types() == ["flow"]
+    put("weekly"), put(task_type="mail")
+    assert types() == ["flow"]
+    put(), log.take("flow"), log.spawn(log.take("flow"), 1)
+    assert types() == ["part"]
+    log.do(delete_schedule={"name": "nightly"})
+    assert types() == ["flow", "part"]
+
+
 def test_a_type_is_still_listed_after_its_other_tasks_were_deleted_with_their_student():
     log = FlowLog()
     log.enqueue("chat", student_id=ANA), log.enqueue("chat")

@@ -90,6 +90,7 @@ class Controls(Names):
             "schedule": {
                 "name": self.pick("plan", ("p", "q")),
                 "allow_overlap": self.may("overlap"),
+                "no_student_data": self.may("declared"),
                 **when,
                 "task": self.new_task("run", "idempotency_key", "depends_on", "headers", "payload"),
                 "missed_runs": self.pick("missed", (0, 1, 2, 3)),

@@ -214,8 +214,8 @@ class UncertainTasks(_message.Message):
     @_builtins.property
     def unnamed_task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The first 100 types, sorted, that have a task or a schedule without a student_id, in any
-        school. It omits GAIA's grading tasks, and the types whose policy has no_student_data. It has
-        "gaia wait" only for signals and messages that have outlived their flow.
+        school. It omits GAIA's grading tasks, and what the no_student_data of a policy or a schedule
+        covers. It has "gaia wait" only for signals and messages that have outlived their flow.
         """
 
     def __init__(
