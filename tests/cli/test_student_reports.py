@@ -110,7 +110,7 @@ def test_the_json_has_each_content_once_and_no_empty_one(run):
 def test_the_page_shows_accounts_tasks_and_schedules_if_the_student_has_some(run):
     data = exported(
         accounts=[{"app_name": "math", "account_id": "a-17"}],
-        tasks=TASKS,
+        tasks=[TASKS[0], {**TASKS[1], "idempotency_key": "tutor/1//message"}],
         task_outputs=OUTPUTS,
         schedules=[{"name": "weekly", "task": {"task_type": "mail", "payload": b"Read"}}],
     )
@@ -118,8 +118,8 @@ def test_the_page_shows_accounts_tasks_and_schedules_if_the_student_has_some(run
     rows = [re.findall("<td>(.*?)</td>", row) for row in re.findall("<tr><td>.*", page)]
     assert [row[-6:] for row in rows] == [
         ["math", "a-17"],
+        ["-", "Message to tutor", "Why?"],
         ["essay", "\ufffdIce", "-", "Well done", "-", "too short"],
-        ["message or wait", "-", "-", "-", "Why?", "-"],
         ["weekly", "mail", "Read"],
     ]
     empty = run(f"{EXPORT} --html", ExportStudentData=exported())[1]

@@ -15,8 +15,7 @@ from gaia.metrics.v1.metrics_pb2 import Aggregate
 from gaia_grpc.cli.output import counted, enum_word, moment_text, printable, time_text
 from gaia_grpc.cli.schools.answers import mark_words, proposal_text
 from gaia_grpc.cli.schools.lessons import cell_text
-from gaia_grpc.cli.schools.student_tasks import outputs_of
-from gaia_grpc.common.task_parts import WAIT_TYPE
+from gaia_grpc.cli.schools.student_chats import TaskRows, readable
 from gaia_grpc.files.lesson_tables import Cells, student_row
 
 STYLE: Final = """
@@ -44,7 +43,7 @@ KINDS: Final = {
 _TIME: Final = re.compile(r"\d{4}-\d\d-\d\d[ \d:]*")
 ELSEWHERE: Final = (
     "GAIA knows the student only by this id. The school keeps names, backups, and what its "
-    "learning apps store. The student's texts are in the written answers and the tasks below. "
+    "learning apps store. The student's texts are in the written answers, chats and tasks. "
     "If the school lets a provider's language model read them, the provider may have a copy. "
     "The same export as JSON also has each single metric and all figures behind the alerts."
 )
@@ -258,32 +257,30 @@ def _about_work(data: StudentData) -> Iterator[str]:
     )
 
 
-def _text(content: bytes) -> str | None:
-    return content.decode(errors="replace") or None
-
-
 def _about_tasks(data: StudentData) -> Iterator[str]:
-    outputs = outputs_of(data)
+    tasks = TaskRows(data)
+    for rows in tasks.chats():
+        yield _section(
+            "Chat",
+            "The messages and replies that are still stored. Remembered is what the program keeps "
+            "for its next reply, which may include older ones. The same export as JSON also has "
+            "the input and the steps of each reply.",
+            "Time, What, Text", rows,
+        )  # fmt: skip
+    if signals := list(tasks.signals()):
+        yield _section(
+            "Approvals and other signals", "A program can wait for a teacher's decision.",
+            "Time, Name, Still waits, What it waits for, Answer", signals,
+        )  # fmt: skip
     yield _section(
         "Tasks",
-        "Work that the school's programs do for the student, such as a chat or feedback on an "
-        "essay. The texts are as these programs store them.",
-        "Time, Kind, Input, Steps, Output, Result, Error",
-        (
-            (
-                time_text(each.create_time),
-                "message or wait" if each.task_type == WAIT_TYPE else each.task_type,
-                None if each.task_type == WAIT_TYPE else _text(each.payload),
-                _text(each.checkpoint), _text(outputs.get(each.task_id, b"")), _text(each.result),
-                each.last_error or None,
-            )
-            for each in data.tasks
-        ),
+        "Other work that the school's programs do for the student, such as feedback on an essay.",
+        "Time, Kind, Input, Steps, Output, Result, Error", tasks.others(),
     )  # fmt: skip
     if data.schedules:
         yield _section(
             "Repeated tasks", "They are started at set times.", "Name, Kind, Input",
-            ((each.name, each.task.task_type, _text(each.task.payload)) for each in data.schedules),
+            ((at.name, at.task.task_type, readable(at.task.payload)) for at in data.schedules),
         )  # fmt: skip
     if data.HasField("uncertain_tasks"):
         yield (

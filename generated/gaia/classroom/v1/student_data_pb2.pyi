@@ -55,6 +55,7 @@ class StudentData(_message.Message):
     TASK_OUTPUTS_FIELD_NUMBER: _builtins.int
     SCHEDULES_FIELD_NUMBER: _builtins.int
     UNCERTAIN_TASKS_FIELD_NUMBER: _builtins.int
+    TASK_REPLIES_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     remembered_events: _builtins.int
@@ -139,6 +140,10 @@ class StudentData(_message.Message):
         none.
         """
 
+    @_builtins.property
+    def task_replies(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskReply]:
+        """Those of `tasks` that are replies to messages."""
+
     def __init__(
         self,
         *,
@@ -164,14 +169,41 @@ class StudentData(_message.Message):
         task_outputs: _abc.Iterable[Global___TaskOutputPiece] | None = ...,
         schedules: _abc.Iterable[_task_pb2.Schedule] | None = ...,
         uncertain_tasks: Global___UncertainTasks | None = ...,
+        task_replies: _abc.Iterable[Global___TaskReply] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["uncertain_tasks", b"uncertain_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accounts", b"accounts", "alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "schedules", b"schedules", "student_id", b"student_id", "task_outputs", b"task_outputs", "tasks", b"tasks", "uncertain_tasks", b"uncertain_tasks", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accounts", b"accounts", "alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "schedules", b"schedules", "student_id", b"student_id", "task_outputs", b"task_outputs", "task_replies", b"task_replies", "tasks", b"tasks", "uncertain_tasks", b"uncertain_tasks", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___StudentData: _TypeAlias = StudentData  # noqa: Y015
+
+@_typing.final
+class TaskReply(_message.Message):
+    """TaskReply says which message a task replies to."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TASK_ID_FIELD_NUMBER: _builtins.int
+    MESSAGE_KEY_FIELD_NUMBER: _builtins.int
+    task_id: _builtins.str
+    """The reply."""
+    message_key: _builtins.str
+    """The idempotency_key of the message, which has the same parent. It may no longer be retained."""
+    def __init__(
+        self,
+        *,
+        task_id: _builtins.str = ...,
+        message_key: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["message_key", b"message_key", "task_id", b"task_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TaskReply: _TypeAlias = TaskReply  # noqa: Y015
 
 @_typing.final
 class TaskOutputPiece(_message.Message):
