@@ -146,7 +146,7 @@ def test_the_agent_recipe_repeats_no_finished_call():
     pytest.importorskip("pydantic_ai")
     command = [*python_command(), "-m", "pytest", "-n0", "-pno:cacheprovider", "examples/agent"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
-    assert "1 passed" in done.stdout, done
+    assert "4 passed" in done.stdout, done
 
 
 def test_one_command_starts_the_example():
