@@ -93,6 +93,7 @@ class ClassroomsApi:
         *,
         same_people: bool = False,
         prefixed_ids: bool | None = None,
+        exports: Sequence[classroom_pb2.KeptExport] = (),
         request_id: str = "",
         timeout: Seconds | None = None,
     ) -> classroom_pb2.ImportClassroomsResponse:
@@ -101,7 +102,8 @@ class ClassroomsApi:
         Raises `FailedPreconditionError` (CLASSROOM_CHANGED) for an outdated `expected_update_time`.
         Its reason IDS_SHARED means that a school would get the id of another school's teacher or
         student; `same_people` allows that. `prefixed_ids` tells later runs of `gaia classrooms
-        import` whether the ids of the client's school have its prefix.
+        import` whether the ids of the client's school have its prefix, and `exports` are the rows
+        that this command keeps.
         """
         return await self._connection.call(
             lambda peer: peer.classrooms.ImportClassrooms,
@@ -109,6 +111,7 @@ class ClassroomsApi:
                 classrooms=classrooms,
                 same_people=same_people,
                 prefixed_ids=prefixed_ids,
+                exports=exports,
                 request_id=request_id,
             ),
             timeout=timeout,

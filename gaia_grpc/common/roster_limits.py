@@ -19,6 +19,10 @@ MAX_URL_CHARACTERS: Final = 1_000
 MAX_IMPORT_CLASSROOMS: Final = 20_000
 """Enough to delete the most classrooms that a cluster can have, and to create as many."""
 MAX_IMPORT_MEMBERS: Final = 200_000
+MAX_EXPORT_BYTES: Final = 12 << 20
+"""The kept rows of one export fit into one request, so that they change as a whole."""
+MAX_KEPT_BYTES: Final = 128 << 20
+"""Those of all exports: enough for the most members that a cluster can have."""
 
 OWN_PREFIX: Final = "own:"
 """Begins the ids of a class that a teacher has made, and of its students."""

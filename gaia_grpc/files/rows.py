@@ -49,19 +49,19 @@ class RowCounts:
         if cell and len(examples) <= MAX_EXAMPLES and cell not in examples:
             examples.append(cell)
 
-    def texts(self) -> list[str]:
+    def texts(self, what: str = "skipped") -> list[str]:
         """Returns a sentence for each reason."""
-        return [self._text(reason, count) for reason, count in sorted(self.skipped.items())]
+        return [self._text(what, *each) for each in sorted(self.skipped.items())]
 
-    def _text(self, reason: str, count: int) -> str:
+    def _text(self, what: str, reason: str, count: int) -> str:
         rows = "1 row" if count == 1 else f"{count:,} rows"
         cells = [shorten(cell) for cell in self._examples[reason]]
         if len(cells) > MAX_EXAMPLES:
             cells[-1] = "..."
-        place = f"{self.place} {self._first_lines[reason]:,}" + (", ..." if count > 1 else "")
-        return (
-            f"{rows} skipped: {reason}" + (f": {', '.join(cells)}" if cells else "") + f" ({place})"
-        )
+        line = self._first_lines[reason]
+        place = f"{self.place} {line:,}" if line else "from an earlier export"
+        shown = f": {', '.join(cells)}" if cells else ""
+        return f"{rows} {what}: {reason}{shown} ({place}{', ...' if count > 1 else ''})"
 
 
 def checked_id(text: str, name: str) -> str:

@@ -56,7 +56,7 @@ def test_an_import_stops_for_a_problem_and_a_classroom_is_deleted(gaia: Gaia, tm
     (tmp_path / "enrollments.csv").write_text(
         head + "import-7c,dan,aide,\nimport-7c,ana,student,2099-01-01\n"
     )
-    asked = ("classrooms", "import", str(tmp_path), "--teacher-role", "aide")
+    asked = ("classrooms", "import", str(tmp_path), "--teacher-role", "aide", "--source", "art")
     assert "1 (+1 -0)  1 (+1 -0)" in gaia(*asked, "--date", "2099-01-01", "--yes")[1]
     code, shown, problems = gaia(*asked, "--max-removed", "49%", "--yes", "--json")
     assert (code, json.loads(shown)["applied"]) == (1, False)

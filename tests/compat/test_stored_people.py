@@ -2,10 +2,19 @@
 
 import pytest
 
+from gaia_grpc.errors import FailedPreconditionError
 from gaia_grpc.testing import Cluster
 from tests.compat.calls import Peer
 from tests.compat.flows import RUNS
-from tests.compat.people import enqueuing_evicted, import_files, publish_as, roster, sharing
+from tests.compat.people import (
+    DELTA,
+    FULL_EXPORT,
+    enqueuing_evicted,
+    import_files,
+    publish_as,
+    roster,
+    sharing,
+)
 from tests.compat.releases import (
     Stored,
     UpgradedCluster,
@@ -22,11 +31,21 @@ def stored(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     return Stored.unpack(request.param, "people.tar.xz", tmp_path_factory.mktemp("people"))
 
 
-def assert_a_further_delta_finds_the_enrollments(address: str, peer: Peer, run: int) -> None:
+def assert_deltas_continue_after_a_full_export(address: str, peer: Peer, run: int) -> None:
     """Ana loses her last enrollment, and Ben one of two. Cem's moves to another class."""
+    listed = ("ClassroomService/ListClassrooms", {})
+    before = peer.ask(*listed)
     assert roster(peer, run) == {"5b": "kim | ana ben", "6a": "lee | cem eva"}
     rows = "e3-#,5b-#,ana-#,student,tobedeleted e4-#,5b-#,ben-#,student,tobedeleted"
-    import_files(address, run, "--delta", enrollments=f"{rows} e7-#,5b-#,cem-#,student,active")
+    rows += " e7-#,5b-#,cem-#,student,active"
+    with pytest.raises(FailedPreconditionError, match="nothing was changed"):
+        import_files(address, run, "--delta", enrollments=rows)
+    left = [at for at in FULL_EXPORT["enrollments"].split() if not at.startswith(("e2", "e8"))]
+    now = " ".join([*left, DELTA.split()[-1]])
+    import_files(address, run, classes=FULL_EXPORT["classes"], enrollments=now)
+    # No classroom has changed, so none has lost an answer or a personal link.
+    assert peer.ask(*listed) == before
+    import_files(address, run, "--delta", enrollments=rows)
     assert roster(peer, run) == {"5b": "kim | ben cem", "6a": "lee | eva"}
 
 
@@ -40,10 +59,11 @@ def assert_accounts_stay_apart(peer: Peer, run: int) -> None:
     assert [each["aggregate"]["accepted_total"] for each in counts] == [1, 2]
 
 
-def assert_people_continue(cluster: Cluster) -> None:
+def assert_people_continue(cluster: Cluster, *, imports: bool = True) -> None:
     with Peer(address := cluster.address("n1")) as peer:
         for run in RUNS:
-            assert_a_further_delta_finds_the_enrollments(address, peer, run)
+            if imports:
+                assert_deltas_continue_after_a_full_export(address, peer, run)
             assert_accounts_stay_apart(peer, run)
             repeated = peer.ask(*enqueuing_evicted(run))
             assert repeated["task"]["state"] == "TASK_STATE_COMPLETED"
@@ -56,11 +76,11 @@ def assert_people_continue(cluster: Cluster) -> None:
                 assert (gone["removed_tasks"], gone["removed_schedules"]) == (count, count)
 
 
-def test_responses_are_unchanged_and_imports_continue_at_the_floor(stored: Stored) -> None:
+def test_responses_are_unchanged_and_people_continue_at_the_floor(stored: Stored) -> None:
     with UpgradedCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []
-        assert_people_continue(cluster)
+        assert_people_continue(cluster, imports=False)
 
 
 def test_imports_continue_at_the_level_of_today(stored: Stored) -> None:

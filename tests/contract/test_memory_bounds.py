@@ -31,6 +31,7 @@ COUNTED = {
     "school.max_schools": "school",
     "session.max_sessions": "session",
     "task.max_waiters": "wait",
+    "common.roster_limits:MAX_KEPT_BYTES": "kept_export",
     "common.usage_bounds:MOST_BUDGETS": "budget",
     "common.usage_bounds:MOST_LIMITS": "limit",
     "state.access.invitations:MAX_INVITATIONS": "invitation",

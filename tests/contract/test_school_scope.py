@@ -22,7 +22,8 @@ RESTRICTED_RPCS = {
         GetMark ListAnswers WatchAnswers MarkAnswers RemoveAnswers PutSet GetSet ListSets DeleteSet
         GetWork LeadSet AssignSet ListResults ImportResults ReportPlaces""",
     "ClassroomService": """PutClassroom ChangeClassroom DeleteClassroom ImportClassrooms
-        GetClassroom ListClassrooms PutSeats GetSeats ExportStudentData DeleteStudentData""",
+        GetKeptExports GetClassroom ListClassrooms PutSeats GetSeats ExportStudentData
+        DeleteStudentData""",
     "JoinService": """OpenJoin CloseJoin GetJoin FreeNames ConfirmNames IssueLinks ListLinks
         LookUpLink PutOwnClass DeleteOwnClass LookUpCode TakeName GetHold LeaveName""",
     "LessonService": "ListLessons EndLesson",

@@ -64,11 +64,12 @@ def test_a_damaged_file_gives_no_access_and_takes_little(tmp_path, seed):
             name=at.name,
             teacher_ids=sorted(at.teacher_ids),
             student_ids=sorted(at.student_ids),
-            enrollments={"with_terms": True},  # as the import of these files has left it
         )
         for key, at in export.rosters.items()
     }
     right = seats(rooms.values())
+    [kept] = make_plan(export, Target(rooms, SETTINGS), Policy()).exports
+    target = Target(rooms, SETTINGS, kept=kept)
     for name, text in files.items():
         file = tmp_path / f"{name}.csv"
         ends = [at + 1 for at, each in enumerate(text) if each == "\n"]
@@ -76,7 +77,7 @@ def test_a_damaged_file_gives_no_access_and_takes_little(tmp_path, seed):
         for cut in cuts:
             file.unlink() if cut is None else file.write_text(text[:cut])
             try:
-                plan = make_plan(read_export(tmp_path, TODAY_MS), Target(rooms, SETTINGS), Policy())
+                plan = make_plan(read_export(tmp_path, TODAY_MS), target, Policy())
             except InvalidArgumentError:
                 continue
             if not plan.problems:

@@ -1,4 +1,4 @@
-"""A member stays while any enrollment lasts, and nobody returns who may have left."""
+"""A delta replaces the rows with its ids, and nobody returns who has left."""
 
 import random
 from contextlib import AsyncExitStack
@@ -6,20 +6,18 @@ from pathlib import Path
 from tempfile import mkdtemp
 
 import pytest
-from gaia.classroom.v1.classroom_pb2 import ClassroomImport
 
 from gaia_grpc.client import Client
-from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.rosters.plan import Policy
 from gaia_grpc.rosters.reader import read_export
-from gaia_grpc.rosters.writer import preview, run_import
+from gaia_grpc.rosters.writer import preview, read_kept, run_import
 from tests.rosters.test_changes import BEFORE, TODAY_MS, cluster, rooms
 from tests.support.quick_run import few
 
 HEADS = {
     "manifest": "propertyName,value",
     "classes": "sourcedId,title,status",
-    "enrollments": "sourcedId,classSourcedId,userSourcedId,role,status,beginDate",
+    "enrollments": "sourcedId,classSourcedId,userSourcedId,role,status,beginDate,endDate",
     "users": "sourcedId,status,enabledUser",
     "orgs": "sourcedId",
 }
@@ -28,6 +26,7 @@ ENROLLED = (
     "e1,5b,kim,teacher e2,5b,ana,student e3,5b,ana,student e4,5b,ben,student "
     "e5,6a,lee,teacher e6,6a,ben,student e7,6a,cem,student"
 )
+PEOPLE = "kim lee ana ben cem"
 DELTA = "file.enrollments,delta"
 
 
@@ -50,26 +49,84 @@ async def test_a_student_stays_until_her_last_enrollment_ends(imports):
         plan = await imports(client, classes=CLASSES, enrollments=ENROLLED)
         assert (plan.changes, plan.unchanged) == ([], 2)
         assert [each async for each in client.classrooms.list()] == before
-        for notes in ([], ["1 (ana in 5b)"]):
-            plan = await imports(client, manifest=DELTA, enrollments="e2,5b,ana,student,inactive")
-            assert [each.partition(": ")[2] for each in plan.notes] == notes
-            assert (plan.changes, await rooms(client)) == ([], BEFORE)
+        for status in ("tobedeleted", "tobedeleted", "inactive"):
+            plan = await imports(client, manifest=DELTA, enrollments=f"e2,5b,ana,student,{status}")
+            assert (plan.problems, plan.changes, await rooms(client)) == ([], [], BEFORE)
         await imports(client, manifest=DELTA, enrollments="e3,5b,ana,student,inactive")
         assert (await rooms(client))["5b"] == "kim | ben"
 
 
 @pytest.mark.parametrize(
     ("known", "row"),
-    [("", "e2"), (ENROLLED, ""), (ENROLLED.replace("e2", "e1").replace("e3", "e1"), "e9")],
-    ids=["made by hand", "row without an id", "one id for several members"],
+    [
+        (ENROLLED, ",5b,ana,student"),
+        (ENROLLED.replace("e2", "").replace("e3", ""), "e9,5b,ana,student"),
+        (ENROLLED.replace("e2", "e1").replace("e3", "e1"), "e1,5b,ana,student"),
+        (ENROLLED.replace("e3,5b,ana,student", ""), "e2,,,"),
+    ],
+    ids=["row without an id", "known without ids", "one id for several members", "only an id"],
 )
-async def test_without_ids_to_compare_a_row_takes_its_member_out(imports, known, row):
+async def test_a_deleted_row_finds_its_enrollments_by_id_or_by_member(imports, known, row):
     async with cluster() as client:
-        if known:
-            await imports(client, classes=CLASSES, enrollments=known)
-        ended = f"{row},5b,ana,student,tobedeleted"
-        assert (await imports(client, manifest=DELTA, enrollments=ended)).notes == []
-        assert await rooms(client) == BEFORE | {"5b": "kim | ben"}
+        await imports(client, classes=CLASSES, enrollments=known)
+        plan = await imports(client, manifest=DELTA, enrollments=f"{row},tobedeleted")
+        assert (plan.problems, await rooms(client)) == ([], BEFORE | {"5b": "kim | ben"})
+
+
+@pytest.mark.parametrize(
+    ("row", "cause", "forced"),
+    [
+        ("1,5b,kim,teacher,tobedeleted", "under another id", "| ana ben"),
+        ("1,5b,kim,teacher,,,2026-01-31", "under another id", "| ana ben"),
+        ("e1,5b,lee,teacher", "another person's", "lee | ana ben"),
+        ("e1,6a,ana,student,tobedeleted", "another person's", "| ana ben"),
+    ],
+)
+async def test_a_delta_whose_ids_contradict_the_kept_ones_is_refused(imports, row, cause, forced):
+    async with cluster() as client:
+        await imports(client, classes=CLASSES, enrollments=ENROLLED)
+        [problem] = (await imports(client, manifest=DELTA, enrollments=row)).problems
+        assert (cause in problem, "(line 2)" in problem) == (True, True)
+        assert await rooms(client) == BEFORE
+        await imports(client, Policy(force=True), manifest=DELTA, enrollments=row)
+        assert (await rooms(client))["5b"] == forced
+
+
+@pytest.mark.parametrize(
+    ("first", "delta", "file"),
+    [
+        ({}, {"manifest": DELTA, "enrollments": "e9,5b,eva,student"}, "enrollments.csv"),
+        (
+            {"classes": CLASSES, "enrollments": ENROLLED},
+            {"manifest": "file.users,delta", "users": "kim,,false"},
+            "users.csv",
+        ),
+    ],
+)
+async def test_a_delta_needs_a_full_export_before_it(imports, first, delta, file):
+    async with cluster() as client:
+        if first:
+            await imports(client, **first)
+        [problem] = (await imports(client, Policy(force=True), **delta)).problems
+        assert (file in problem, "import a full export first" in problem) == (True, True)
+        assert await rooms(client) == BEFORE
+
+
+async def test_a_delta_says_nothing_of_the_rows_that_it_leaves_alone(imports):
+    rows = f"{ENROLLED} e8,5b,dan,aide e9,5b,eva,student,,2030-01-01 e10,7c,ana,student"
+    async with cluster() as client:
+        plan = await imports(client, classes=f"{CLASSES} 4b,A,inactive 8d,A", enrollments=rows)
+        assert len(plan.notes) == 5
+        plan = await imports(client, manifest="file.classes,absent file.enrollments,absent")
+        assert (plan.notes, plan.problems, plan.changes, plan.unchanged) == ([], [], [], 3)
+
+
+@pytest.mark.parametrize("users", [{"users": "kim,,false,too,many"}, {}], ids=["row", "file"])
+async def test_a_lost_change_of_a_person_stops_the_import(imports, users):
+    async with cluster() as client:
+        await imports(client, classes=CLASSES, enrollments=ENROLLED, users=PEOPLE)
+        [problem] = (await imports(client, manifest="file.users,delta", **users)).problems
+        assert "users.csv" in problem
 
 
 async def test_a_row_of_a_delta_replaces_only_the_enrollment_with_its_id(imports):
@@ -80,28 +137,57 @@ async def test_a_row_of_a_delta_replaces_only_the_enrollment_with_its_id(imports
             ("e7,5b,cem,student", {"5b": "kim | ana ben cem", "6a": "lee | ben"}),
             ("e8,5b,ana,teacher", {"5b": "ana kim | ana ben cem", "6a": "lee | ben"}),
         ]:
-            assert (await imports(client, manifest=DELTA, enrollments=row)).notes == []
+            assert (await imports(client, manifest=DELTA, enrollments=row)).problems == []
             assert await rooms(client) == BEFORE | changed
 
 
-async def test_a_full_export_changes_no_class_of_another_with_the_same_enrollment_ids(imports):
+async def test_a_second_export_needs_a_name_and_changes_no_class_of_the_first(imports):
+    music = {"classes": "7c,A", "enrollments": "e7,7c,cem,student", "users": "cem kim,,false"}
     async with cluster() as client:
         await imports(client, classes=CLASSES, enrollments=ENROLLED)
-        await imports(client, classes="7c,A", enrollments="e7,7c,cem,student")
+        for policy in (Policy(), Policy(max_removed_percent=99.9)):
+            [problem] = (await imports(client, policy, **music)).problems
+            assert "--source" in problem
+        await imports(client, Policy(delete_missing=True, source="music"), **music)
+        await imports(client, Policy(delete_missing=True), classes=CLASSES, enrollments=ENROLLED)
         assert await rooms(client) == BEFORE | {"7c": "| cem"}
+        [problem] = (await imports(client, Policy(source="typo"), **music)).problems
+        assert "classes of the export music: 1 (7c)" in problem
 
 
 async def test_only_its_own_row_brings_a_deleted_class_back(imports):
     manifest, row = f"{DELTA} file.classes,delta", "e1,5b,kim,teacher"
     async with cluster() as client:
-        await imports(client, manifest=manifest, classes="5b,A,tobedeleted", enrollments="")
-        for _ in range(2):
-            plan = await imports(client, manifest=DELTA, enrollments=row)
-            assert "only enrollments name" in plan.notes[0]
-            assert (await rooms(client))["5b"] == "|"
+        await imports(client, classes=CLASSES, enrollments=ENROLLED)
+        await imports(client, manifest=manifest, classes="5b,,tobedeleted", enrollments="")
+        plan = await imports(client, manifest=DELTA, enrollments=row)
+        assert "its class is left out" in plan.notes[0]
+        assert (await rooms(client))["5b"] == "|"
         await imports(client, manifest=manifest, classes="5b,A,active", enrollments="")
-        await imports(client, manifest=DELTA, enrollments=row)
-        assert (await rooms(client))["5b"] == "kim |"
+        assert await rooms(client) == BEFORE
+
+
+@pytest.mark.parametrize("rows", [ENROLLED, "e1,5b,kim,teacher"], ids=["named", "gone"])
+async def test_a_class_that_the_export_drops_loses_its_members_and_keeps_its_data(imports, rows):
+    async with cluster() as client:
+        await imports(client, classes=CLASSES, enrollments=ENROLLED)
+        plan = await imports(client, how=preview, classes="5b,A", enrollments=rows)
+        assert ["only enrollments name" in at for at in plan.problems] == [True] * ("6a" in rows)
+        await imports(client, Policy(force=True), classes="5b,A", enrollments=rows)
+        assert (await rooms(client))["6a"] == "|"
+
+
+async def test_imports_may_begin_and_cease_to_name_their_school(imports):
+    async with cluster() as client:
+        await imports(client, classes=CLASSES, enrollments=ENROLLED)
+        await client.schools.put("oak")
+        async with Client.connect(client.addresses, school="oak") as oak:
+            await imports(oak, school="oak", classes="5b,A", enrollments="e1,5b,kim,teacher")
+            assert (await rooms(client))["6a"] == "|"
+            await imports(client, classes="5b,A", enrollments="e4,5b,ben,student")
+            await imports(oak, school="oak", manifest=DELTA, enrollments="e2,5b,ana,student")
+        assert (await rooms(client))["5b"] == "| ana ben"
+        assert [each.school_id for each in await read_kept(client, "", "")] == ["oak"]
 
 
 async def test_enrollments_alone_give_no_classroom_to_a_school(imports):
@@ -110,18 +196,6 @@ async def test_enrollments_alone_give_no_classroom_to_a_school(imports):
         async with Client.connect(client.addresses, school="oak") as oak:
             await imports(oak, school="oak", classes=CLASSES, enrollments=ENROLLED)
         assert [each.school_id async for each in client.classrooms.list()] == ["", ""]
-
-
-async def test_too_many_enrollments_of_one_member_are_refused(imports):
-    async with cluster() as client:
-        for count in (32, 33):
-            rows = " ".join(f"e{at},5b,ana,student" for at in range(count))
-            plan = await imports(client, classes="5b,A", enrollments=rows)
-            assert ["33 enrollments" in each for each in plan.problems] == [True] * (count - 32)
-        for entries in ([bytes(8 * 33)], [bytes(7)], [bytes(8)] * 2):
-            given = {"student_ids": ["ana"], "enrollments": {"students": entries}}
-            with pytest.raises(InvalidArgumentError, match=r"enrollments\.students"):
-                await client.classrooms.import_all([ClassroomImport(classroom_id="5b", **given)])
 
 
 @pytest.mark.parametrize("seed", few(range(12), 2))
@@ -141,14 +215,16 @@ async def test_after_any_history_the_members_are_those_with_an_enrollment(import
             for key in changed:
                 row = model.setdefault(key, [*map(chance.choice, choices), ""])
                 place = chance.randrange(6)
-                if place < 3:
+                if place in (0, 2):  # with another person, its id would be a conflict
                     row[place] = chance.choice(choices[place])
-                row[3] = chance.choice(states)
+                # An id that is new and deleted at once would be a conflict too.
+                row[3] = chance.choice(states if row[3].startswith("active") else states[:1])
             is_bulk = not step or chance.random() < 0.15
             files = {"classes": CLASSES} if is_bulk else {"manifest": DELTA}
             named = model if is_bulk else changed
             files["enrollments"] = " ".join(",".join([key, *model[key]]) for key in named)
-            assert (await imports(client, policy, school, **files)).problems == []
+            problems = (await imports(client, policy, school, **files)).problems
+            assert problems == []
             found = {
                 (room.classroom_id, each, role)
                 async for room in client.classrooms.list()
@@ -158,7 +234,8 @@ async def test_after_any_history_the_members_are_those_with_an_enrollment(import
             }
             active = [row for row in model.values() if row[3] == "active,"]
             assert found == {(prefix + row[0], prefix + row[1], row[2]) for row in active}
-            assert (await imports(client, policy, school, preview, **files)).writes == []
+            again = await imports(client, policy, school, preview, **files)
+            assert (again.changes, again.changes_rows, again.problems) == ([], False, [])
 
 
 async def disable_kim_and_delete_ana(imports, client):
@@ -168,45 +245,54 @@ async def disable_kim_and_delete_ana(imports, client):
     assert await rooms(client) == BEFORE | {"5b": "| ben"}
 
 
+@pytest.mark.parametrize("members", ["bulk", "delta"])
 @pytest.mark.parametrize(
-    ("members", "people", "room"),
-    [
-        ("bulk", {"users": "eva"}, "lee | ben eva"),
-        ("bulk", {"users": "eva kim"}, "kim lee | ben eva"),
-        ("bulk", {}, "lee | ben"),
-        ("delta", {"users": "eva"}, "lee | ana ben eva"),
-        ("delta", {}, "lee | ana ben eva"),
-    ],
+    ("people", "room"),
+    [({"users": "eva"}, "lee | ben"), ({"users": "kim"}, "kim lee | ben"), ({}, "lee | ben")],
 )
 async def test_nobody_returns_without_a_row_of_people(imports, members, people, room):
     mode = "delta" if people else "absent"
     files = {
         "manifest": f"file.classes,bulk file.enrollments,{members} file.users,{mode}",
         "classes": CLASSES,
-        "enrollments": f"{ENROLLED} e8,5b,lee,teacher e9,5b,eva,student",
+        "enrollments": f"{ENROLLED} e8,5b,lee,teacher",
         **people,
     }
     async with cluster() as client:
         await disable_kim_and_delete_ana(imports, client)
-        for _ in range(2):
-            [warning] = (await imports(client, **files)).warnings
-            assert ("teacher kim" in warning) is ("kim" not in room)
+        for policy in (Policy(), Policy(force=True)):
+            assert (await imports(client, policy, **files)).problems == []
             assert await rooms(client) == BEFORE | {"5b": room}
-        await imports(client, Policy(force=True), **files)
-        assert (await rooms(client))["5b"] == "kim lee | ana ben eva"
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"manifest": "file.users,delta", "users": "lee,,false cem,tobedeleted"},
+        {"classes": "5b,A", "enrollments": "e1,5b,kim,teacher", "users": "kim ana ben"},
+    ],
+    ids=["by a row", "by no row"],
+)
+async def test_who_has_left_the_school_leaves_the_classrooms_of_no_export_too(imports, files):
+    async with cluster() as client:
+        await imports(client, classes="5b,A", enrollments="e1,5b,kim,teacher", users=PEOPLE)
+        await client.classrooms.put("own:1", teacher_ids=["lee", "pat"], student_ids=["own:2"])
+        await imports(client, **files)
+        assert await rooms(client) == {"5b": "kim |", "6a": "| ben", "own:1": "pat | own:2"}
 
 
 @pytest.mark.parametrize("room", ["5b", "7c"])
 async def test_a_file_of_people_that_vanishes_stops_the_import(imports, room):
     files = {"classes": f"{room},A", "enrollments": f"e1,{room},kim,teacher"}
+    policy = Policy(max_removed_percent=100)
     async with cluster() as client:
         await disable_kim_and_delete_ana(imports, client)
-        [problem] = (await imports(client, **files)).problems
+        [problem] = (await imports(client, policy, **files)).problems
         assert "users.csv is missing" in problem
         assert await rooms(client) == BEFORE | {"5b": "| ben"}
-        [problem] = (await imports(client, orgs="oak", **files)).problems
+        [problem] = (await imports(client, policy, orgs="oak", **files)).problems
         assert "has no file users.csv" in problem
-        forced = await imports(client, Policy(force=True), **files)
+        forced = await imports(client, Policy(force=True, max_removed_percent=100), **files)
         assert "users.csv is missing" in forced.notes[-1]
         files["enrollments"] += f" e2,{room},pat,teacher"
         assert (await imports(client, **files)).problems == []
@@ -217,40 +303,17 @@ async def test_neither_a_forced_delta_nor_a_class_made_by_hand_hides_a_lost_file
     async with cluster() as client:
         await disable_kim_and_delete_ana(imports, client)
         for policy in (Policy(), Policy(force=True)):
-            plan = await imports(client, policy, manifest=DELTA, enrollments="e9,5b,eva,student")
+            plan = await imports(client, policy, manifest=DELTA, enrollments="e9,5b,cem,student")
             assert plan.problems == []
         await client.classrooms.put("7c")
         plan = await imports(client, classes="5b,A 7c,A", enrollments="e1,5b,kim,teacher")
         assert "users.csv is missing" in plan.problems[0]
 
 
-async def test_after_a_forced_export_without_people_later_ones_need_none(imports):
-    files = {"manifest": "file.users,absent", "classes": CLASSES}
+async def test_a_delta_that_enrolls_an_unknown_person_stops_the_import(imports):
     async with cluster() as client:
         await disable_kim_and_delete_ana(imports, client)
-        await imports(client, Policy(force=True), enrollments=ENROLLED, **files)
-        await imports(client, enrollments=f"{ENROLLED} e8,5b,pat,teacher", **files)
-        assert (await rooms(client))["5b"] == "kim pat | ana ben"
-
-
-async def test_a_delta_of_people_makes_no_other_export_need_their_file(imports):
-    async with cluster() as client:
-        await imports(client, manifest="file.users,delta", users="ben,tobedeleted")
-        assert (await imports(client, classes=CLASSES, enrollments=ENROLLED)).problems == []
-
-
-async def test_a_class_that_a_teacher_has_made_does_not_vouch_for_her(imports):
-    files = {"manifest": f"{DELTA} file.users,delta", "users": "eva"}
-    async with cluster() as client:
-        await client.classrooms.put("own:1", teacher_ids=["pat"])
-        [warning] = (await imports(client, enrollments="e8,5b,pat,teacher", **files)).warnings
-        assert "teacher pat" in warning
-        assert (await rooms(client))["5b"] == BEFORE["5b"]
-
-
-async def test_a_teacher_and_a_student_with_one_id_are_vouched_for_apart(imports):
-    rows = f"{ENROLLED} e8,7c,kim,student e9,7c,ana,teacher"
-    files = {"manifest": "file.enrollments,bulk file.users,delta", "users": "eva"}
-    async with cluster() as client:
-        await imports(client, classes=f"{CLASSES} 7c,A", enrollments=rows, **files)
-        assert await rooms(client) == BEFORE | {"7c": "|"}
+        [problem] = (
+            await imports(client, manifest=DELTA, enrollments="e8,5b,pat,teacher")
+        ).problems
+        assert "users.csv lacks the person: pat" in problem

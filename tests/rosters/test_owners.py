@@ -4,7 +4,6 @@ import pytest
 from gaia.classroom.v1.classroom_pb2 import Classroom
 
 from gaia_grpc.rosters.dates import Stage
-from gaia_grpc.rosters.enrollments import digest_of
 from gaia_grpc.rosters.plan import Policy, Target, make_plan
 from gaia_grpc.rosters.reader import Export, Roster
 from tests.rosters.test_damage import SETTINGS
@@ -40,25 +39,25 @@ def test_a_deleted_person_leaves_only_the_classrooms_of_the_named_school(school_
     assert changed(planned(school_id, rooms, leaving={("teacher", "kim")}, **DELTA)) == left
 
 
+@pytest.mark.parametrize(("other", "left"), [("oak", ["5b", "own:1"]), ("elm", []), ("", [])])
+def test_a_teacher_who_has_left_her_only_school_leaves_her_own_classes(other, left):
+    rooms = [room("own:1", "", teacher_ids=["kim"]), room("5b", other, teacher_ids=["kim"])]
+    assert changed(planned("oak", rooms, leaving={("teacher", "kim")})) == left
+
+
 @pytest.mark.parametrize(
-    ("school_id", "owner", "is_added"),
-    [("oak", "oak", True), ("oak", "", True), ("", "oak", True), ("oak", "elm", False)],
+    ("owner", "is_imported", "left"), [("oak", True, ["4b"]), ("oak", False, []), ("elm", True, [])]
 )
-def test_a_classroom_of_another_school_vouches_for_no_teacher(school_id, owner, is_added):
-    rooms, rosters = [room("6a", owner, teacher_ids=["kim"])], [Roster("5b", "A", {"kim"})]
-    plan = planned(
-        school_id, rooms, rosters, has_people=True, unlisted={("teacher", "kim")}, **DELTA
+def test_a_class_that_dropped_out_before_the_upgrade_loses_unlisted_teachers(
+    owner, is_imported, left
+):
+    people = {"teacher_ids": ["kim", "lee"], "student_ids": ["ana"]}
+    rooms = [room("4b", owner, enrollments={"with_people": is_imported}, **people)]
+    plan = planned("oak", rooms, teachers={"lee"})
+    assert changed(plan) == left
+    assert all(
+        [*at.after.teacher_ids, *at.after.student_ids] == ["lee", "ana"] for at in plan.changes
     )
-    assert [each.after.teacher_ids for each in plan.changes] == [["kim"] * is_added]
-
-
-@pytest.mark.parametrize("role", ["teacher", "student"])
-@pytest.mark.parametrize(("owner", "changes"), [("", ["5b"]), ("oak", []), ("elm", [])])
-def test_outdated_enrollments_give_a_school_only_a_classroom_of_none(role, owner, changes):
-    known = {f"{role}_ids": ["7"], "enrollments": {f"{role}s": [digest_of("old")]}}
-    given = {f"{role}_ids": {"7"}, "enrollments": {(role, "7"): {digest_of("new")}}}
-    plan = planned("oak", [room("5b", owner, **known)], [Roster("5b", "A", **given)])
-    assert (changed(plan), plan.problems) == (changes, [])
 
 
 @pytest.mark.parametrize(("owner", "is_new"), [("", True), ("gone", False)])
@@ -66,3 +65,12 @@ def test_a_classroom_that_is_taken_over_shares_its_people_anew_if_it_had_no_scho
     rooms = [room("5b", owner, student_ids=["7"]), room("6a", "elm", student_ids=["7"])]
     plan = planned("oak", rooms, [Roster("5b", "B", student_ids={"7"})])
     assert ["would share these ids: student 7" in at for at in plan.problems] == [True] * is_new
+
+
+@pytest.mark.parametrize("flag", ["with_people", "with_terms"])
+@pytest.mark.parametrize("name", ["5b", "7c"])
+def test_the_first_import_after_the_upgrade_needs_the_files_that_the_last_one_had(flag, name):
+    rooms, rosters = [room("5b", "oak", enrollments={flag: True})], [Roster(name, "A", {"kim"})]
+    [problem] = planned("oak", rooms, rosters, lacks_terms=True).problems
+    assert "the last import had" in problem
+    assert planned("oak", rooms, rosters, teachers={"kim"}).problems == []

@@ -346,7 +346,7 @@ def test_school_data_sync_with_only_a_file_of_teachers_has_lost_no_file(tmp_path
     files = {f"Oak {name}": text for name, text in SCHOOL_DATA_SYNC.items()}
     del files["Oak Student.csv"]
     export = read_export(write(tmp_path / "export", files), TODAY_MS)
-    assert (export.lacking_file, export.defects) == ("", [])
+    assert (export.lacking, export.defects) == ([], [])
 
 
 def test_enrollments_show_who_shares_an_id_and_who_has_two(tmp_path):
@@ -395,11 +395,18 @@ def test_a_broken_manifest_is_not_taken_for_that_of_a_whole_export(tmp_path, tex
     assert read_export(folder, TODAY_MS, delta=True).defects == []
 
 
-@pytest.mark.parametrize("rows", ["file.classes,delta\n", "file.enrollments,del"])
-def test_changes_are_not_taken_for_a_full_export_if_the_manifest_is_cut_off(tmp_path, rows):
+@pytest.mark.parametrize(
+    ("rows", "file"),
+    [
+        ("file.classes,delta\n", "enrollments"),
+        ("file.enrollments,del", "enrollments"),
+        ("file.enrollments,delta\n", "classes"),
+    ],
+)
+def test_changes_are_not_taken_for_a_full_export_if_the_manifest_is_cut_off(tmp_path, rows, file):
     folder = one_class(tmp_path, "5b,ana,student,,\n", manifest=f"propertyName,value\n{rows}")
     [defect] = read_export(folder, TODAY_MS).defects
-    assert "manifest does not say whether enrollments.csv" in defect
+    assert f"manifest does not say whether {file}.csv" in defect
     assert read_export(folder, TODAY_MS, delta=True).defects == []
 
 
@@ -415,6 +422,7 @@ def test_roles_and_statuses_have_several_spellings(tmp_path):
 
 TERMS = "sourcedId,startDate,endDate\n"
 LISTED = "propertyName,value\nfile.users,{0}\nfile.academicSessions,{0}\nfile.enrollments,{0}\n"
+LISTED += "file.classes,{0}\n"
 NOW = {"academicSessions": TERMS + "now,2025-09-01,2026-07-01\n"}
 PAST = {"academicSessions": TERMS + "past,2024-09-01,2025-07-01\n"}
 

@@ -145,6 +145,11 @@ def _classes(data: StudentData) -> str:
 
 def _about_school(data: StudentData) -> Iterator[str]:
     yield _classes(data)
+    yield _section(
+        "School records", "What is kept of the school's last export, to apply its next changes.",
+        "Export, File, Entry",
+        ((each.source or None, each.file, ", ".join(each.cells)) for each in data.imported_rows),
+    )  # fmt: skip
     for title, is_lone in (("Lessons", False), ("Work outside lessons", True)):
         rows = [
             (

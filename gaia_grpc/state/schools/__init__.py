@@ -3,7 +3,8 @@
 table.py          schools that live in this cell; the check of each call that names its school
 classrooms.py     rosters of classrooms
 roster.py         the record of one
-enrollments.py    what an import remembers of one for the next
+enrollments.py    what imports of release 0.13.0 have remembered of one
+exports.py        the last known rows of each school's export
 addresses.py      finds a teacher by a mail address in any letter case
 seats.py          where their students sit
 groups.py         groups of students, and teachers who have only some

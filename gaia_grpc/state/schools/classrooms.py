@@ -27,6 +27,7 @@ from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.snapshot import Part, Section
 from gaia_grpc.state.schools.addresses import Addresses
 from gaia_grpc.state.schools.enrollments import NO_ENROLLMENTS, Enrollments, enrollments_of, merged
+from gaia_grpc.state.schools.exports import Exports
 from gaia_grpc.state.schools.groups import Entries, Groups
 from gaia_grpc.state.schools.roster import (
     Classroom,
@@ -71,6 +72,7 @@ class ClassroomTable:
         self.groups = Groups()
         self.addresses = Addresses()
         self.seats = Seats(context, self.names)
+        self.exports = Exports(context)
         self.commands: Mapping[str, CommandHandler] = {
             "put_classroom": self.put,
             "change_classroom": self.change,
@@ -80,11 +82,13 @@ class ClassroomTable:
             "get_classroom": self.get,
             "list_classrooms": self.list_page,
             **self.seats.queries,
+            **self.exports.queries,
         }
         self.parts: Sequence[Part] = (
             Section("classroom", self._freeze, self._load, loaded=self._loaded),
             *self.seats.parts,
             *self.groups.parts,
+            *self.exports.parts,
         )
 
     def settings_changed(self) -> None:
@@ -262,6 +266,7 @@ class ClassroomTable:
         self._check_room(changes)
         if keeps_apart and not body.same_people:
             self._check_apart(changes)
+        self.exports.put(body.exports)
         if keeps_apart and context.school_id and body.HasField("prefixed_ids"):
             self._schools.set_prefixed(context.school_id, body.prefixed_ids)
         deleted = {}
@@ -412,6 +417,7 @@ class ClassroomTable:
     def forget_student(self, student_id: str) -> int:
         """Removes a student from every classroom in reach; returns from how many."""
         self.seats.forget_student(student_id)
+        self.exports.forget_student(student_id)
         ids = list(filter(self._context.sees, self.classrooms_with(student_id)))
         for classroom_id in ids:
             known = self._records[classroom_id]

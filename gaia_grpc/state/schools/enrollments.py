@@ -1,4 +1,4 @@
-"""Keeps an import's facts about a classroom for the next one. The cluster compares no digest."""
+"""Keeps what imports of release 0.13.0 have stored with a classroom. Nothing compares a digest."""
 
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple

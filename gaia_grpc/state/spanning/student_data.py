@@ -79,6 +79,7 @@ class StudentDataTable:
             "resolve_alert": lambda body: bool(body.note) and self._lacks_alert(body.alert_id),
             "record_intervention": self._is_stray_note,
             "put_own_class": self._has_stray_name,
+            "import_classrooms": lambda body: classrooms.exports.refuses(body.exports),
             # A web process reports a deleted student as offline a moment later.
             "report_places": lambda body: any(
                 self._is_stray_answer(at.place) for at in body.places

@@ -46,6 +46,7 @@ class StudentSchools:
         school_of = self._classrooms.school_of
         schools = self._classrooms.schools_with(student_id)
         schools.update(self._tasks.schools_of(student_id))
+        schools.update(self._classrooms.exports.schools_with(student_id))
         schools.update(map(school_of, self._answers.rooms_with(student_id)))
         for answer in self._answers.of_student(student_id):
             schools.add(school_of(answer.question.classroom_id))

@@ -33,7 +33,7 @@ ELSEWHERE = {
     "doctor --json": (
         "cli/test_backup_folder.py::test_each_command_takes_a_recovery_key_as_typed_from_paper"
     ),
-    "classrooms import --json": (
+    "classrooms import --json --source": (
         "cli/test_roster_import.py::test_an_import_stops_for_a_problem_and_a_classroom_is_deleted"
     ),
     "peers invite --end": "e2e/test_joining.py::test_8_and_9_a_wrong_join_token_lets_nobody_in",

@@ -55,7 +55,17 @@ class Classrooms(Names):
         flags = self.options(
             "import", same_people=lambda: True, prefixed_ids=lambda: self.draw.random() < 0.3
         )
+        flags |= self.options("import", exports=lambda: [self.export()])
         return "ImportClassrooms", {"classrooms": rooms, **flags}
+
+    def export(self):
+        students = self.distinct(self.student_id, 3, 0)
+        return {
+            "source": self.one(("", "music", "sport", "art")),
+            "classroom_ids": [self.classroom_id()],
+            "files": [{"name": "users", "columns": ["key"]}],
+            "rows": [{"person_id": each, "cells": [0, 1]} for each in students],
+        }
 
     def PutSeats(self):
         room = self.classroom_id()

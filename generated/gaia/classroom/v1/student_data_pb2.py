@@ -31,7 +31,7 @@ from gaia.metrics.v1 import metrics_pb2 as gaia_dot_metrics_dot_v1_dot_metrics__
 from gaia.task.v1 import task_pb2 as gaia_dot_task_dot_v1_dot_task__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$gaia/classroom/v1/student_data.proto\x12\x11gaia.classroom.v1\x1a\x1bgaia/access/v1/access.proto\x1a\x19gaia/alert/v1/alert.proto\x1a\x1bgaia/answer/v1/answer.proto\x1a\x17gaia/join/v1/join.proto\x1a\x1bgaia/lesson/v1/lesson.proto\x1a\x1dgaia/metrics/v1/metrics.proto\x1a\x17gaia/task/v1/task.proto\"\xb1\x08\n\x0bStudentData\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x32\n\x0bmemberships\x18\x02 \x03(\x0b\x32\x1d.gaia.classroom.v1.Membership\x12-\n\nprincipals\x18\x03 \x03(\x0b\x32\x19.gaia.access.v1.Principal\x12\x31\n\x0busual_rates\x18\x04 \x03(\x0b\x32\x1c.gaia.classroom.v1.UsualRate\x12\x33\n\x08\x65pisodes\x18\x05 \x03(\x0b\x32!.gaia.classroom.v1.StudentEpisode\x12\x19\n\x11remembered_events\x18\x06 \x01(\x03\x12\'\n\x07lessons\x18\x07 \x03(\x0b\x32\x16.gaia.lesson.v1.Lesson\x12$\n\x06\x61lerts\x18\x08 \x03(\x0b\x32\x14.gaia.alert.v1.Alert\x12/\n\x0c\x61lert_events\x18\t \x03(\x0b\x32\x19.gaia.alert.v1.AlertEvent\x12\x32\n\rinterventions\x18\n \x03(\x0b\x32\x1b.gaia.alert.v1.Intervention\x12+\n\x07windows\x18\x0b \x03(\x0b\x32\x1a.gaia.metrics.v1.Aggregate\x12\x32\n\x07metrics\x18\x0c \x03(\x0b\x32!.gaia.classroom.v1.StudentMetrics\x12/\n\x07history\x18\r \x03(\x0b\x32\x1e.gaia.metrics.v1.HistoryWindow\x12\x39\n\x0f\x64\x65tector_inputs\x18\x0e \x03(\x0b\x32 .gaia.classroom.v1.StudentInputs\x12\x31\n\x07\x61nswers\x18\x0f \x03(\x0b\x32 .gaia.classroom.v1.StudentAnswer\x12\x14\n\x0cid_is_shared\x18\x10 \x01(\x08\x12\x31\n\x07results\x18\x11 \x03(\x0b\x32 .gaia.classroom.v1.StudentResult\x12\x33\n\x08\x61\x63\x63ounts\x18\x12 \x03(\x0b\x32!.gaia.classroom.v1.StudentAccount\x12!\n\x05tasks\x18\x13 \x03(\x0b\x32\x12.gaia.task.v1.Task\x12\x38\n\x0ctask_outputs\x18\x14 \x03(\x0b\x32\".gaia.classroom.v1.TaskOutputPiece\x12)\n\tschedules\x18\x15 \x03(\x0b\x32\x16.gaia.task.v1.Schedule\x12:\n\x0funcertain_tasks\x18\x16 \x01(\x0b\x32!.gaia.classroom.v1.UncertainTasks\x12\x32\n\x0ctask_replies\x18Z \x03(\x0b\x32\x1c.gaia.classroom.v1.TaskReply\"1\n\tTaskReply\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x13\n\x0bmessage_key\x18\x02 \x01(\t\"0\n\x0fTaskOutputPiece\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x0c\n\x04\x64\x61ta\x18\x02 \x01(\x0c\"D\n\x0eUncertainTasks\x12\x1a\n\x12unnamed_task_types\x18\x01 \x03(\t\x12\x16\n\x0ewithout_school\x18\x02 \x01(\x03\"6\n\x0eStudentAccount\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x12\n\naccount_id\x18\x02 \x01(\t\"F\n\rStudentResult\x12\r\n\x05title\x18\x01 \x01(\t\x12&\n\x06result\x18\x02 \x01(\x0b\x32\x16.gaia.answer.v1.Result\"I\n\rStudentAnswer\x12\x10\n\x08question\x18\x01 \x01(\t\x12&\n\x06\x61nswer\x18\x02 \x01(\x0b\x32\x16.gaia.answer.v1.Answer\"\x83\x02\n\nMembership\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\x04seat\x18\x03 \x01(\x05H\x00\x88\x01\x01\x12\x12\n\ntyped_name\x18\x04 \x01(\t\x12 \n\x04hold\x18\x05 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\x11\n\tgroup_ids\x18\x06 \x03(\t\x12\x18\n\x10remembers_device\x18\x07 \x01(\x08\x12$\n\x05place\x18\x08 \x01(\x0b\x32\x15.gaia.answer.v1.Place\x12\x10\n\x08has_link\x18\t \x01(\x08\x12\x1a\n\x12\x65nrollment_digests\x18\n \x01(\x0c\x42\x07\n\x05_seat\"m\n\tUsualRate\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x14\n\x0c\x63lassroom_id\x18\x02 \x01(\t\x12\x13\n\x0btimeline_id\x18\x03 \x01(\t\x12\x12\n\nerror_rate\x18\x04 \x01(\x01\x12\x0f\n\x07windows\x18\x05 \x01(\x03\"p\n\x0eStudentEpisode\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x13\n\x0btimeline_id\x18\x02 \x01(\t\x12\x15\n\rpattern_group\x18\x03 \x01(\t\x12\x10\n\x08start_ms\x18\x04 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x05 \x01(\x03\"a\n\x0eStudentMetrics\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x13\n\x0btimeline_id\x18\x02 \x01(\t\x12(\n\x07metrics\x18\x03 \x03(\x0b\x32\x17.gaia.metrics.v1.Metric\"U\n\rStudentInputs\x12\x13\n\x0btimeline_id\x18\x01 \x01(\t\x12/\n\x06inputs\x18\x02 \x01(\x0b\x32\x1f.gaia.metrics.v1.DetectorInputsB\x1fZ\x1dgaia/classroom/v1;classroomv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$gaia/classroom/v1/student_data.proto\x12\x11gaia.classroom.v1\x1a\x1bgaia/access/v1/access.proto\x1a\x19gaia/alert/v1/alert.proto\x1a\x1bgaia/answer/v1/answer.proto\x1a\x17gaia/join/v1/join.proto\x1a\x1bgaia/lesson/v1/lesson.proto\x1a\x1dgaia/metrics/v1/metrics.proto\x1a\x17gaia/task/v1/task.proto\"\xe8\x08\n\x0bStudentData\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x32\n\x0bmemberships\x18\x02 \x03(\x0b\x32\x1d.gaia.classroom.v1.Membership\x12-\n\nprincipals\x18\x03 \x03(\x0b\x32\x19.gaia.access.v1.Principal\x12\x31\n\x0busual_rates\x18\x04 \x03(\x0b\x32\x1c.gaia.classroom.v1.UsualRate\x12\x33\n\x08\x65pisodes\x18\x05 \x03(\x0b\x32!.gaia.classroom.v1.StudentEpisode\x12\x19\n\x11remembered_events\x18\x06 \x01(\x03\x12\'\n\x07lessons\x18\x07 \x03(\x0b\x32\x16.gaia.lesson.v1.Lesson\x12$\n\x06\x61lerts\x18\x08 \x03(\x0b\x32\x14.gaia.alert.v1.Alert\x12/\n\x0c\x61lert_events\x18\t \x03(\x0b\x32\x19.gaia.alert.v1.AlertEvent\x12\x32\n\rinterventions\x18\n \x03(\x0b\x32\x1b.gaia.alert.v1.Intervention\x12+\n\x07windows\x18\x0b \x03(\x0b\x32\x1a.gaia.metrics.v1.Aggregate\x12\x32\n\x07metrics\x18\x0c \x03(\x0b\x32!.gaia.classroom.v1.StudentMetrics\x12/\n\x07history\x18\r \x03(\x0b\x32\x1e.gaia.metrics.v1.HistoryWindow\x12\x39\n\x0f\x64\x65tector_inputs\x18\x0e \x03(\x0b\x32 .gaia.classroom.v1.StudentInputs\x12\x31\n\x07\x61nswers\x18\x0f \x03(\x0b\x32 .gaia.classroom.v1.StudentAnswer\x12\x14\n\x0cid_is_shared\x18\x10 \x01(\x08\x12\x31\n\x07results\x18\x11 \x03(\x0b\x32 .gaia.classroom.v1.StudentResult\x12\x33\n\x08\x61\x63\x63ounts\x18\x12 \x03(\x0b\x32!.gaia.classroom.v1.StudentAccount\x12!\n\x05tasks\x18\x13 \x03(\x0b\x32\x12.gaia.task.v1.Task\x12\x38\n\x0ctask_outputs\x18\x14 \x03(\x0b\x32\".gaia.classroom.v1.TaskOutputPiece\x12)\n\tschedules\x18\x15 \x03(\x0b\x32\x16.gaia.task.v1.Schedule\x12:\n\x0funcertain_tasks\x18\x16 \x01(\x0b\x32!.gaia.classroom.v1.UncertainTasks\x12\x35\n\rimported_rows\x18\x17 \x03(\x0b\x32\x1e.gaia.classroom.v1.ImportedRow\x12\x32\n\x0ctask_replies\x18\x18 \x03(\x0b\x32\x1c.gaia.classroom.v1.TaskReply\"1\n\tTaskReply\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x13\n\x0bmessage_key\x18\x02 \x01(\t\"M\n\x0bImportedRow\x12\x11\n\tschool_id\x18\x01 \x01(\t\x12\x0e\n\x06source\x18\x02 \x01(\t\x12\x0c\n\x04\x66ile\x18\x03 \x01(\t\x12\r\n\x05\x63\x65lls\x18\x04 \x03(\t\"0\n\x0fTaskOutputPiece\x12\x0f\n\x07task_id\x18\x01 \x01(\t\x12\x0c\n\x04\x64\x61ta\x18\x02 \x01(\x0c\"D\n\x0eUncertainTasks\x12\x1a\n\x12unnamed_task_types\x18\x01 \x03(\t\x12\x16\n\x0ewithout_school\x18\x02 \x01(\x03\"6\n\x0eStudentAccount\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x12\n\naccount_id\x18\x02 \x01(\t\"F\n\rStudentResult\x12\r\n\x05title\x18\x01 \x01(\t\x12&\n\x06result\x18\x02 \x01(\x0b\x32\x16.gaia.answer.v1.Result\"I\n\rStudentAnswer\x12\x10\n\x08question\x18\x01 \x01(\t\x12&\n\x06\x61nswer\x18\x02 \x01(\x0b\x32\x16.gaia.answer.v1.Answer\"\x83\x02\n\nMembership\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\x04seat\x18\x03 \x01(\x05H\x00\x88\x01\x01\x12\x12\n\ntyped_name\x18\x04 \x01(\t\x12 \n\x04hold\x18\x05 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\x11\n\tgroup_ids\x18\x06 \x03(\t\x12\x18\n\x10remembers_device\x18\x07 \x01(\x08\x12$\n\x05place\x18\x08 \x01(\x0b\x32\x15.gaia.answer.v1.Place\x12\x10\n\x08has_link\x18\t \x01(\x08\x12\x1a\n\x12\x65nrollment_digests\x18\n \x01(\x0c\x42\x07\n\x05_seat\"m\n\tUsualRate\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x14\n\x0c\x63lassroom_id\x18\x02 \x01(\t\x12\x13\n\x0btimeline_id\x18\x03 \x01(\t\x12\x12\n\nerror_rate\x18\x04 \x01(\x01\x12\x0f\n\x07windows\x18\x05 \x01(\x03\"p\n\x0eStudentEpisode\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x13\n\x0btimeline_id\x18\x02 \x01(\t\x12\x15\n\rpattern_group\x18\x03 \x01(\t\x12\x10\n\x08start_ms\x18\x04 \x01(\x03\x12\x0e\n\x06\x65nd_ms\x18\x05 \x01(\x03\"a\n\x0eStudentMetrics\x12\x10\n\x08\x61pp_name\x18\x01 \x01(\t\x12\x13\n\x0btimeline_id\x18\x02 \x01(\t\x12(\n\x07metrics\x18\x03 \x03(\x0b\x32\x17.gaia.metrics.v1.Metric\"U\n\rStudentInputs\x12\x13\n\x0btimeline_id\x18\x01 \x01(\t\x12/\n\x06inputs\x18\x02 \x01(\x0b\x32\x1f.gaia.metrics.v1.DetectorInputsB\x1fZ\x1dgaia/classroom/v1;classroomv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -40,27 +40,29 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['DESCRIPTOR']._loaded_options = None
   _globals['DESCRIPTOR']._serialized_options = b'Z\035gaia/classroom/v1;classroomv1'
   _globals['_STUDENTDATA']._serialized_start=255
-  _globals['_STUDENTDATA']._serialized_end=1328
-  _globals['_TASKREPLY']._serialized_start=1330
-  _globals['_TASKREPLY']._serialized_end=1379
-  _globals['_TASKOUTPUTPIECE']._serialized_start=1381
-  _globals['_TASKOUTPUTPIECE']._serialized_end=1429
-  _globals['_UNCERTAINTASKS']._serialized_start=1431
-  _globals['_UNCERTAINTASKS']._serialized_end=1499
-  _globals['_STUDENTACCOUNT']._serialized_start=1501
-  _globals['_STUDENTACCOUNT']._serialized_end=1555
-  _globals['_STUDENTRESULT']._serialized_start=1557
-  _globals['_STUDENTRESULT']._serialized_end=1627
-  _globals['_STUDENTANSWER']._serialized_start=1629
-  _globals['_STUDENTANSWER']._serialized_end=1702
-  _globals['_MEMBERSHIP']._serialized_start=1705
-  _globals['_MEMBERSHIP']._serialized_end=1964
-  _globals['_USUALRATE']._serialized_start=1966
-  _globals['_USUALRATE']._serialized_end=2075
-  _globals['_STUDENTEPISODE']._serialized_start=2077
-  _globals['_STUDENTEPISODE']._serialized_end=2189
-  _globals['_STUDENTMETRICS']._serialized_start=2191
-  _globals['_STUDENTMETRICS']._serialized_end=2288
-  _globals['_STUDENTINPUTS']._serialized_start=2290
-  _globals['_STUDENTINPUTS']._serialized_end=2375
+  _globals['_STUDENTDATA']._serialized_end=1383
+  _globals['_TASKREPLY']._serialized_start=1385
+  _globals['_TASKREPLY']._serialized_end=1434
+  _globals['_IMPORTEDROW']._serialized_start=1436
+  _globals['_IMPORTEDROW']._serialized_end=1513
+  _globals['_TASKOUTPUTPIECE']._serialized_start=1515
+  _globals['_TASKOUTPUTPIECE']._serialized_end=1563
+  _globals['_UNCERTAINTASKS']._serialized_start=1565
+  _globals['_UNCERTAINTASKS']._serialized_end=1633
+  _globals['_STUDENTACCOUNT']._serialized_start=1635
+  _globals['_STUDENTACCOUNT']._serialized_end=1689
+  _globals['_STUDENTRESULT']._serialized_start=1691
+  _globals['_STUDENTRESULT']._serialized_end=1761
+  _globals['_STUDENTANSWER']._serialized_start=1763
+  _globals['_STUDENTANSWER']._serialized_end=1836
+  _globals['_MEMBERSHIP']._serialized_start=1839
+  _globals['_MEMBERSHIP']._serialized_end=2098
+  _globals['_USUALRATE']._serialized_start=2100
+  _globals['_USUALRATE']._serialized_end=2209
+  _globals['_STUDENTEPISODE']._serialized_start=2211
+  _globals['_STUDENTEPISODE']._serialized_end=2323
+  _globals['_STUDENTMETRICS']._serialized_start=2325
+  _globals['_STUDENTMETRICS']._serialized_end=2422
+  _globals['_STUDENTINPUTS']._serialized_start=2424
+  _globals['_STUDENTINPUTS']._serialized_end=2509
 # @@protoc_insertion_point(module_scope)

@@ -55,6 +55,7 @@ class StudentData(_message.Message):
     TASK_OUTPUTS_FIELD_NUMBER: _builtins.int
     SCHEDULES_FIELD_NUMBER: _builtins.int
     UNCERTAIN_TASKS_FIELD_NUMBER: _builtins.int
+    IMPORTED_ROWS_FIELD_NUMBER: _builtins.int
     TASK_REPLIES_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
@@ -141,6 +142,10 @@ class StudentData(_message.Message):
         """
 
     @_builtins.property
+    def imported_rows(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedRow]:
+        """What imports of rosters keep of the student's rows in a school's export."""
+
+    @_builtins.property
     def task_replies(self) -> _containers.RepeatedCompositeFieldContainer[Global___TaskReply]:
         """Those of `tasks` that are replies to messages."""
 
@@ -169,11 +174,12 @@ class StudentData(_message.Message):
         task_outputs: _abc.Iterable[Global___TaskOutputPiece] | None = ...,
         schedules: _abc.Iterable[_task_pb2.Schedule] | None = ...,
         uncertain_tasks: Global___UncertainTasks | None = ...,
+        imported_rows: _abc.Iterable[Global___ImportedRow] | None = ...,
         task_replies: _abc.Iterable[Global___TaskReply] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["uncertain_tasks", b"uncertain_tasks"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accounts", b"accounts", "alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "schedules", b"schedules", "student_id", b"student_id", "task_outputs", b"task_outputs", "task_replies", b"task_replies", "tasks", b"tasks", "uncertain_tasks", b"uncertain_tasks", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accounts", b"accounts", "alert_events", b"alert_events", "alerts", b"alerts", "answers", b"answers", "detector_inputs", b"detector_inputs", "episodes", b"episodes", "history", b"history", "id_is_shared", b"id_is_shared", "imported_rows", b"imported_rows", "interventions", b"interventions", "lessons", b"lessons", "memberships", b"memberships", "metrics", b"metrics", "principals", b"principals", "remembered_events", b"remembered_events", "results", b"results", "schedules", b"schedules", "student_id", b"student_id", "task_outputs", b"task_outputs", "task_replies", b"task_replies", "tasks", b"tasks", "uncertain_tasks", b"uncertain_tasks", "usual_rates", b"usual_rates", "windows", b"windows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -204,6 +210,42 @@ class TaskReply(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___TaskReply: _TypeAlias = TaskReply  # noqa: Y015
+
+@_typing.final
+class ImportedRow(_message.Message):
+    """ImportedRow is one row of a KeptExport."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SCHOOL_ID_FIELD_NUMBER: _builtins.int
+    SOURCE_FIELD_NUMBER: _builtins.int
+    FILE_FIELD_NUMBER: _builtins.int
+    CELLS_FIELD_NUMBER: _builtins.int
+    school_id: _builtins.str
+    """The school; empty if its imports name none."""
+    source: _builtins.str
+    """The source; empty for the school's main export."""
+    file: _builtins.str
+    """The file."""
+    @_builtins.property
+    def cells(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The cells that are not empty, each as `column: text`."""
+
+    def __init__(
+        self,
+        *,
+        school_id: _builtins.str = ...,
+        source: _builtins.str = ...,
+        file: _builtins.str = ...,
+        cells: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cells", b"cells", "file", b"file", "school_id", b"school_id", "source", b"source"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ImportedRow: _TypeAlias = ImportedRow  # noqa: Y015
 
 @_typing.final
 class TaskOutputPiece(_message.Message):
@@ -375,7 +417,7 @@ class Membership(_message.Message):
     has_link: _builtins.bool
     """The student has a personal link for homework. The link itself is not exported."""
     enrollment_digests: _builtins.bytes
-    """Digests of the student's enrollments in the school's last export, as in Enrollments."""
+    """Digests of the student's enrollments that release 0.13.0 has stored, as in Enrollments."""
     @_builtins.property
     def hold(self) -> _join_pb2.Hold:
         """The hold of a device that has joined under this name; may be absent."""

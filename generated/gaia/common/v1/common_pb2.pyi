@@ -191,7 +191,7 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     ERROR_REASON_TOO_MANY_SCHOOLS: _ErrorReason.ValueType  # 60
     """RESOURCE_EXHAUSTED: the cell has too many schools."""
     ERROR_REASON_CLASSROOM_CHANGED: _ErrorReason.ValueType  # 61
-    """FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
+    """FAILED_PRECONDITION: a classroom or an export of an import has changed since it was read."""
     ERROR_REASON_IDS_SHARED: _ErrorReason.ValueType  # 90
     """FAILED_PRECONDITION: a call would take the ids of two schools for one person; see same_people."""
     ERROR_REASON_NOT_YOUR_ROSTER: _ErrorReason.ValueType  # 62
@@ -300,6 +300,8 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """RESOURCE_EXHAUSTED: a worker is trying the value for which the task was held, so it can't be
     replaced at this moment.
     """
+    ERROR_REASON_TOO_MANY_ROWS: _ErrorReason.ValueType  # 146
+    """RESOURCE_EXHAUSTED: the exports that imports of rosters keep are too large together."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -441,7 +443,7 @@ ERROR_REASON_WRONG_CELL: ErrorReason.ValueType  # 59
 ERROR_REASON_TOO_MANY_SCHOOLS: ErrorReason.ValueType  # 60
 """RESOURCE_EXHAUSTED: the cell has too many schools."""
 ERROR_REASON_CLASSROOM_CHANGED: ErrorReason.ValueType  # 61
-"""FAILED_PRECONDITION: a classroom of an import has changed since it was read."""
+"""FAILED_PRECONDITION: a classroom or an export of an import has changed since it was read."""
 ERROR_REASON_IDS_SHARED: ErrorReason.ValueType  # 90
 """FAILED_PRECONDITION: a call would take the ids of two schools for one person; see same_people."""
 ERROR_REASON_NOT_YOUR_ROSTER: ErrorReason.ValueType  # 62
@@ -550,6 +552,8 @@ ERROR_REASON_SIGNAL_IN_USE: ErrorReason.ValueType  # 141
 """RESOURCE_EXHAUSTED: a worker is trying the value for which the task was held, so it can't be
 replaced at this moment.
 """
+ERROR_REASON_TOO_MANY_ROWS: ErrorReason.ValueType  # 146
+"""RESOURCE_EXHAUSTED: the exports that imports of rosters keep are too large together."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

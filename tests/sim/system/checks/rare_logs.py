@@ -291,7 +291,11 @@ def rosters():
     log.do(put_school={"school_id": "oak"})
     known = {"students": [b"enrolled"], "with_people": True, "with_terms": True, "has_ended": True}
     rooms = [{"classroom_id": "oak-6a", "student_ids": ["oak-d"], "enrollments": known}]
-    log.do(import_classrooms={"classrooms": rooms, "prefixed_ids": True}, school_id="oak")
+    export = {"school_id": "oak", "source": "music", "classroom_ids": ["oak-6a"], "texts": ["x"]}
+    export |= {"id_column": "email", "files": [{"name": "users", "columns": ["key", "id"]}]}
+    export["rows"] = [{"person_id": "oak-d", "texts": ["d"], "cells": [0, 3, 1]}]
+    imported = {"classrooms": rooms, "prefixed_ids": True, "exports": [export]}
+    log.do(import_classrooms=imported, school_id="oak")
     log.do(close_school={"school_id": "oak", "to_cell_id": "north"})
     log.do(delete_student_data={"student_id": "a"})
     log.do(delete_classroom=room)
