@@ -112,7 +112,9 @@ def test_each_command_with_a_school_is_listed_once():
         for path, command in walk_commands(make_program())
         if any("--school" in each.opts or each.envvar == "GAIA_SCHOOL" for each in command.params)
     ]
-    assert sorted(found) == listed(RESTRICTED_COMMANDS, SHARED_READS, SHARED_CHANGES, {"": "call"})
+    assert sorted(found) == listed(
+        RESTRICTED_COMMANDS, SHARED_READS, SHARED_CHANGES, {"": "call init"}
+    )
 
 
 @pytest.mark.parametrize("school", ["oak", ""])
@@ -132,7 +134,8 @@ def test_exactly_the_shared_changes_say_so_if_a_school_is_named(school, monkeypa
         return command.invoke(command.make_context("gaia", [], resilient_parsing=True))
 
     for path, command in walk_commands(program):
-        if any("--school" in each.opts for each in command.params):
+        # The option of `init` is its own, and only says whose export it gets.
+        if path != "init" and any("--school" in each.opts for each in command.params):
             assert copy_context().run(run, command) == "ran"
             if "all schools in the cell" in capsys.readouterr().err:
                 noted.append(path)

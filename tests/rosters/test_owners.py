@@ -8,7 +8,7 @@ from gaia_grpc.rosters.plan import Policy, Target, make_plan
 from gaia_grpc.rosters.reader import Export, Roster
 from tests.rosters.test_damage import SETTINGS
 
-DELTA = {"has_all_classes": False, "has_all_members": False}
+DELTA = {"has_all_classes": False}
 
 
 def room(name, school_id, **fields):

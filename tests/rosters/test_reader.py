@@ -385,7 +385,7 @@ def test_rows_that_look_like_changes_get_a_note(tmp_path):
         "classSourcedId,userSourcedId,role,dateLastModified\n5b,ana,student,2026-03-01\n"
     )
     assert "--delta" in read_export(folder, TODAY_MS).notes[0]
-    assert not read_export(folder, TODAY_MS, delta=True).has_all_members
+    assert read_export(folder, TODAY_MS, delta=True).has_changes_only
 
 
 @pytest.mark.parametrize("text", ["", "propertyName,value\n", "propertyName\nfile.classes\n"])

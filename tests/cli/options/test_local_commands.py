@@ -90,11 +90,11 @@ CASES = [
         for name in ("traces", "bootstrap", "join", "insecure", "secure", "hold_timers")}),
     case("init --join-token jo --take-over ta --restore re --tls-cert tc --tls-key tk"
          " --signin-secret se --passphrase-file pa --roster ro --teacher a --teacher b --app c"
-         " --app d --encoding en", "cli.init.steps.set_up",
+         " --app d --encoding en --force --school sc", "cli.init.steps.set_up",
          within("choices", join_token="jo", take_over=Path("ta"), restore=Path("re"),
                 tls_cert=Path("tc"), tls_key=Path("tk"), signin_secret=Path("se"),
                 passphrase_file=Path("pa"), roster=Path("ro"), teachers=["a", "b"],
-                apps=["c", "d"], encoding="en", given={})),
+                apps=["c", "d"], encoding="en", force=True, school="sc", given={})),
     case("init --host ho --url ur --behind-proxy --backups /ba --no-encrypt --signin-issuer si"
          " --signin-client sc --signin-domain sd --signin-claim sl --lms lm --ids id"
          " --transport TR", "cli.init.steps.set_up",
