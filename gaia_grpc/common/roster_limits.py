@@ -12,6 +12,8 @@ MAX_ENROLLMENTS: Final = 32
 """Enrollments of one member of a classroom."""
 ENROLLMENT_BYTES: Final = 8
 """The length of the digest of an enrollment's id."""
+MAX_CLOSED_COURSES: Final = 500
+"""Classrooms of a teacher that one token does not open."""
 MAX_URL_CHARACTERS: Final = 1_000
 """Of the address at which an LMS lists the members."""
 

@@ -38,6 +38,8 @@ class Credential:
     label: str
     retire_ms: int = 0
     """When a new token gave it an earlier end."""
+    closed_ids: tuple[str, ...] = ()
+    """Classrooms of its teacher that it does not open, sorted."""
 
     @property
     def credential_id(self) -> str:
@@ -132,6 +134,7 @@ class Principal:
                     created_by=each.created_by,
                     label=each.label,
                     retire_ms=each.retire_ms,
+                    closed_classroom_ids=each.closed_ids,
                 )
                 for each in self.credentials
             ],
@@ -172,6 +175,7 @@ def decode_principal(data: bytes) -> Principal:
                 created_by=each.created_by,
                 label=each.label,
                 retire_ms=each.retire_ms,
+                closed_ids=tuple(each.closed_classroom_ids),
             )
             for each in stored.credentials
         ),

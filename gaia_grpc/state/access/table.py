@@ -36,6 +36,7 @@ from gaia_grpc.state.access.sign_ins import (
 from gaia_grpc.state.base import page_tokens, refusal, topics
 from gaia_grpc.state.base.commands import (
     CALLER_LEVEL,
+    CLOSED_COURSES_LEVEL,
     DOORS_LEVEL,
     FOLLOW_LEVEL,
     LEAVING_LEVEL,
@@ -241,6 +242,9 @@ class AccessTable:
         others = self._make_room(self._alive(known))
         end_ms = self._context.now_ms + SIGN_IN_MS
         credential = self._credential(body.token_sha256, "sign-in", end_ms)
+        if self._context.feature_level >= CLOSED_COURSES_LEVEL:
+            closed = self._classrooms.exports.not_imported(body.closed_classroom_ids)
+            credential = replace(credential, closed_ids=closed)
         self._store(replace(known, credentials=(*others, credential)))
         return command_pb2.CommandResult(credential=credential.message())
 

@@ -112,6 +112,13 @@ class Exports:
                 export.classroom_ids.extend(head.classroom_ids)
         return result
 
+    def not_imported(self, classroom_ids: Sequence[str]) -> tuple[str, ...]:
+        """Returns those of the classrooms that no export has, sorted."""
+        left = set(classroom_ids)
+        for record in self._records.values() if left else ():
+            left.difference_update(record.head.classroom_ids)
+        return tuple(sorted(left))
+
     def schools_with(self, student_id: str) -> list[str]:
         """Returns the schools in reach whose exports name a student."""
         return [each.head.school_id for each in self._with(student_id)]

@@ -46,8 +46,9 @@ class SchoolScope:
             return school_id
         is_whole = scope is Scope.WHOLE_STUDENT
         strict = is_whole and self._classrooms.shares(body.student_id, school_id)
-        teacher_id = "" if context.sight is None else context.sight.teacher_id
-        sight = context.sight = Sight(self._classrooms, teacher_id, school_id, strict)
+        own = context.sight or Sight(self._classrooms)
+        sight = Sight(self._classrooms, own.teacher_id, school_id, strict, own.closed_ids)
+        context.sight = sight
         if scope in (Scope.ALERT, Scope.ALERT_OR_STUDENT) and body.alert_id:
             alert = self._alert_of(body.alert_id)
             if not sight.sees(alert.classroom_id, alert.student_id):

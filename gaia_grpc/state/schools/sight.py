@@ -18,9 +18,13 @@ class Sight:
     school_id: str = ""
     strict: bool = False
     """Hides what belongs to no school too, since it may be about another school's child."""
+    closed_ids: tuple[str, ...] = ()
+    """Classrooms of the teacher that the call's token does not open."""
 
     def sees(self, classroom_id: str, student_id: str) -> bool:
         """Returns whether a record is in reach; "" is every student."""
+        if classroom_id in self.closed_ids:
+            return False
         if self.teacher_id and not self.classrooms.names(classroom_id, self.teacher_id, student_id):
             return False
         if not self.school_id:

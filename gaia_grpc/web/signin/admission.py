@@ -11,6 +11,7 @@ import json
 import math
 import secrets
 import time
+from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from html import escape
 from typing import Final
@@ -33,7 +34,7 @@ from gaia_grpc.web.signin.pages import Page, RefusalError
 from gaia_grpc.web.signin.platforms import Platforms
 from gaia_grpc.web.signin.provider import Json, Remote
 from gaia_grpc.web.signin.rosters import Roster
-from gaia_grpc.web.signin.tokens import TIMEOUT_S, sign_in
+from gaia_grpc.web.signin.tokens import TIMEOUT_S, sign_in, sign_out
 
 PASS_LIFETIME_S: Final = 4 * 3_600
 """Also the time for which the button "Open the board" works."""
@@ -171,7 +172,7 @@ class Admission:
             "not_enrolled": is_guest and not roster.has_teacher,
             "own_groups": roster.is_limited,
         }
-        trusts_roles = courses.is_canvas(launch.claims)
+        trusts_roles = not courses.is_moodle(launch.claims)
         # A teacher has few tokens, and an LMS may open a window by itself each time she looks. So
         # only a press makes one, or the first window of a browser.
         if launch.in_tab and not launch.has_board and members is not None and not is_guest:
@@ -219,17 +220,22 @@ class Admission:
         self, page: Page, platform: Platform, visit: Visit, trusts_roles: bool, *, has_joined: bool
     ) -> None:
         """A course that she `has_joined` in this request needs no check."""
-        try:
-            token = await sign_in(self._door, visit.person_id, secrets.token_hex(24))
-        except NotFoundError:
-            raise RefusalError("stale_launch", "the teacher has left the roster") from None
+        token = await self._sign_in(visit)
         checked = visit.classroom_id if has_joined else ""
         hers = client_of(self._door, token).classrooms.list()  # a door may list none
         others = [each async for each in hers if each.classroom_id != checked]
         check = CourseCheck(self._door, self._remote, platform, visit, trusts_roles)
-        await check.run(self._platforms.key, others)
+        if closed := await check.run(self._platforms.key, others):
+            await sign_out(self._door, token)
+            token = await self._sign_in(visit, closed)
         cookie = "set-cookie", f"{BOARD_COOKIE}=1; {_BOARD_RULES}"
         await page.send_to(f"/class/{quote(visit.classroom_id, safe='')}#{token}", [cookie])
+
+    async def _sign_in(self, visit: Visit, closed_ids: Sequence[str] = ()) -> str:
+        try:
+            return await sign_in(self._door, visit.person_id, secrets.token_hex(24), closed_ids)
+        except NotFoundError:
+            raise RefusalError("stale_launch", "the teacher has left the roster") from None
 
     # --- both
 

@@ -52,10 +52,6 @@ def is_moodle(claims: Json) -> bool:
     return text_in(claims, f"{CLAIM}tool_platform", "product_family_code") == "moodle"
 
 
-def is_canvas(claims: Json) -> bool:
-    return text_in(claims, f"{CLAIM}tool_platform", "product_family_code") == "canvas"
-
-
 def id_at(platform: Platform, given: str) -> str:
     """Returns GAIA's id for a course or person of an LMS."""
     plain = f"{platform.name}:{given}"

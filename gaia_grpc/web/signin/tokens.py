@@ -1,6 +1,7 @@
 """Asks the cluster for a teacher's token, and ends it. The cluster sees only its hash."""
 
 import hashlib
+from collections.abc import Sequence
 from typing import Final
 
 from gaia.access.v1 import access_pb2
@@ -11,8 +12,10 @@ from gaia_grpc.common.credentials import make_token
 TIMEOUT_S: Final = 10.0
 
 
-async def sign_in(door: Client, teacher_id: str, request_id: str) -> str:
-    """Returns a new token.
+async def sign_in(
+    door: Client, teacher_id: str, request_id: str, closed_ids: Sequence[str] = ()
+) -> str:
+    """Returns a new token, which opens all classrooms of the teacher but `closed_ids`.
 
     Raises:
         NotFoundError: no roster names the teacher.
@@ -20,7 +23,10 @@ async def sign_in(door: Client, teacher_id: str, request_id: str) -> str:
     """
     token = make_token()
     request = access_pb2.SignInRequest(
-        teacher_id=teacher_id, token_sha256=_hash(token), request_id=request_id
+        teacher_id=teacher_id,
+        token_sha256=_hash(token),
+        request_id=request_id,
+        closed_classroom_ids=closed_ids,
     )
     await door.call(lambda peer: peer.access.SignIn, request, timeout=TIMEOUT_S)
     return token

@@ -10,6 +10,7 @@ from gaia_grpc.state.base.commands import LEAVING_LEVEL, TERM_LEVEL
 from tests.state.access.school import OPERATOR, digest, with_class
 from tests.state.metrics.lessons import ROOM
 from tests.state.snapshot_checks import restored, whole
+from tests.state.test_kept_exports import importing, kept_export
 
 
 def asking(teacher, token):
@@ -152,3 +153,29 @@ def test_the_principal_id_of_a_teacher_is_the_same_in_every_release():
     assert signed_in_id("a@b") == f"signin:a_b.{digest('a@b').hex()[:12]}"
     assert signed_in_id("a" * 100) == "signin:" + "a" * 100
     assert signed_in_id("a" * 101) == f"signin:{'a' * 100}.{digest('a' * 101).hex()[:12]}"
+
+
+@pytest.mark.parametrize("school_id", ["", "oak"])
+def test_a_token_reaches_nothing_of_a_classroom_that_is_closed_to_it(school, school_id):
+    school.do(put_school={"school_id": "oak"})
+    school.errors(4, 3, 2, 1, 0, student="ana")
+    [alert] = school.alerts()
+    for room in ("imported", "open"):
+        school.do(put_classroom={"classroom_id": room, "teacher_ids": ["kim"]})
+    school.do(**importing(kept_export(classroom_ids=["imported"])))
+    sign_in(school, "kim", "whole")
+    with school.caller("door"):
+        school.do(sign_in=asking("kim", "part") | {"closed_classroom_ids": [ROOM, "imported"]})
+    school.credentials["part"] = school.find("part").credential
+    school.machine = restored(whole(school.machine))
+    assert classes_of(school, "whole") == ["imported", "open", ROOM]
+    assert classes_of(school, "part") == ["imported", "open"]
+    with school.caller("part"):
+        assert not school.ask(list_alerts={}, school_id=school_id).list_alerts.alerts
+        found = school.query(get_classroom={"classroom_id": ROOM}, school_id=school_id)
+        assert found.refusal.reason == "NOT_FOUND"
+        for command in (
+            {"acknowledge_alert": {"alert_id": alert.alert_id}},
+            {"record_intervention": {"student_id": "ana", "kind": "help"}},
+        ):
+            assert school.refuse(**command, school_id=school_id).reason == "NOT_FOUND"

@@ -82,7 +82,8 @@ class Access(Names):
         )
         if teacher_id in ROLES and self.draw.random() < 0.3:
             self.tokens[teacher_id] = token
-        return "SignIn", {"teacher_id": teacher_id, "token_sha256": digest(token)}
+        closed = self.options("sign in", closed_classroom_ids=lambda: [self.classroom_id()])
+        return "SignIn", {"teacher_id": teacher_id, "token_sha256": digest(token), **closed}
 
     def SignOut(self):
         return "SignOut", {

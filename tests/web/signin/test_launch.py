@@ -493,9 +493,16 @@ async def test_an_activity_is_signed_at_the_press(school, hosted):
     assert (await post(school.web, "/lti/choose", {"choice": ticket})).status == 403
 
 
-@pytest.mark.parametrize(("name", "in_doubt"), [("hosted", []), ("lms", ["learns"])])
-async def test_a_teacher_loses_the_boards_of_courses_that_she_left(school, hosted, name, in_doubt):
-    lms, pages = hosted if name == "hosted" else school.lms, {}
+@pytest.mark.parametrize(
+    ("product", "opened", "in_doubt"),
+    [("canvas", ["assists"], []), ("moodle", [], ["assists", "learns"]), ("other", [], [])],
+)
+async def test_a_token_opens_only_the_courses_that_confirm_her(
+    school, hosted, monkeypatch, product, opened, in_doubt
+):
+    """Only the stand-in for Canvas lists an assistant as one."""
+    name, lms, pages = *(("hosted", hosted) if product == "canvas" else ("lms", school.lms)), {}
+    monkeypatch.setattr(lms, "product", product)
     for course in ("stays", "assists", "left", "inactive", "learns", "unreadable"):
         add_course(lms, course, mover=Person("Mover", "teacher"))
         pages[course] = await launch(school.web, lms, course, "mover")
@@ -507,7 +514,11 @@ async def test_a_teacher_loses_the_boards_of_courses_that_she_left(school, hoste
     async with open_socket(school.web, token) as socket:
         listed = (await first_message(socket, "classrooms"))["classrooms"]
     kept = sorted(each["classroomId"].partition(":")[2] for each in listed)
-    assert kept == ["assists", *in_doubt, "stays", "unreadable"]
+    assert kept == [*opened, "stays"]
+    hers = [key for key, at in (await rosters(school)).items() if f"{name}:mover" in at.teacher_ids]
+    assert sorted(each.partition(":")[2] for each in hers) == sorted(
+        {*kept, *in_doubt, "unreadable"}
+    )
 
 
 async def test_a_server_that_the_lms_has_left_gets_no_access_token(school, hosted):

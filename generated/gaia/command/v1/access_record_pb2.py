@@ -25,7 +25,7 @@ _sym_db = _symbol_database.Default()
 from gaia.access.v1 import access_pb2 as gaia_dot_access_dot_v1_dot_access__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#gaia/command/v1/access_record.proto\x12\x0fgaia.command.v1\x1a\x1bgaia/access/v1/access.proto\"\xe2\x02\n\x0fPrincipalRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x14\n\x0cprincipal_id\x18\x02 \x01(\t\x12\"\n\x04role\x18\x03 \x01(\x0e\x32\x14.gaia.access.v1.Role\x12\x12\n\nteacher_id\x18\x04 \x01(\t\x12\x15\n\rclassroom_ids\x18\x05 \x03(\t\x12\x12\n\nstudent_id\x18\x06 \x01(\t\x12\x11\n\tcreate_ms\x18\x07 \x01(\x03\x12\x12\n\ncreated_by\x18\x08 \x01(\t\x12\x36\n\x0b\x63redentials\x18\t \x03(\x0b\x32!.gaia.command.v1.CredentialRecord\x12\x16\n\x0e\x61ll_classrooms\x18\n \x01(\x08\x12\x13\n\x0bid_prefixes\x18\x0b \x03(\t\x12\x10\n\x08lms_only\x18\x0c \x01(\x08\x12\x12\n\ntask_types\x18\r \x03(\t\x12\x14\n\x0c\x66ollow_types\x18\x0e \x03(\t\"\x94\x01\n\x10\x43redentialRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x14\n\x0ctoken_sha256\x18\x02 \x01(\x0c\x12\x11\n\tcreate_ms\x18\x03 \x01(\x03\x12\x11\n\texpire_ms\x18\x04 \x01(\x03\x12\x12\n\ncreated_by\x18\x05 \x01(\t\x12\r\n\x05label\x18\x06 \x01(\t\x12\x11\n\tretire_ms\x18\x07 \x01(\x03\"<\n\x10InvitationRecord\x12\x15\n\rsecret_sha256\x18\x01 \x01(\x0c\x12\x11\n\texpire_ms\x18\x02 \x01(\x03\"\xa9\x01\n\tLmsRecord\x12\x0e\n\x06lms_id\x18\x01 \x01(\t\x12\x35\n\x0cregistration\x18\x02 \x01(\x0b\x32\x1f.gaia.access.v1.LmsRegistration\x12\x13\n\x0bregister_ms\x18\x03 \x01(\x03\x12\x15\n\rsecret_sha256\x18\x04 \x01(\x0c\x12\x11\n\texpire_ms\x18\x05 \x01(\x03\x12\x16\n\x0eremoved_issuer\x18\x06 \x01(\tB\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#gaia/command/v1/access_record.proto\x12\x0fgaia.command.v1\x1a\x1bgaia/access/v1/access.proto\"\xe2\x02\n\x0fPrincipalRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x14\n\x0cprincipal_id\x18\x02 \x01(\t\x12\"\n\x04role\x18\x03 \x01(\x0e\x32\x14.gaia.access.v1.Role\x12\x12\n\nteacher_id\x18\x04 \x01(\t\x12\x15\n\rclassroom_ids\x18\x05 \x03(\t\x12\x12\n\nstudent_id\x18\x06 \x01(\t\x12\x11\n\tcreate_ms\x18\x07 \x01(\x03\x12\x12\n\ncreated_by\x18\x08 \x01(\t\x12\x36\n\x0b\x63redentials\x18\t \x03(\x0b\x32!.gaia.command.v1.CredentialRecord\x12\x16\n\x0e\x61ll_classrooms\x18\n \x01(\x08\x12\x13\n\x0bid_prefixes\x18\x0b \x03(\t\x12\x10\n\x08lms_only\x18\x0c \x01(\x08\x12\x12\n\ntask_types\x18\r \x03(\t\x12\x14\n\x0c\x66ollow_types\x18\x0e \x03(\t\"\xb2\x01\n\x10\x43redentialRecord\x12\x0e\n\x06number\x18\x01 \x01(\x03\x12\x14\n\x0ctoken_sha256\x18\x02 \x01(\x0c\x12\x11\n\tcreate_ms\x18\x03 \x01(\x03\x12\x11\n\texpire_ms\x18\x04 \x01(\x03\x12\x12\n\ncreated_by\x18\x05 \x01(\t\x12\r\n\x05label\x18\x06 \x01(\t\x12\x11\n\tretire_ms\x18\x07 \x01(\x03\x12\x1c\n\x14\x63losed_classroom_ids\x18\x08 \x03(\t\"<\n\x10InvitationRecord\x12\x15\n\rsecret_sha256\x18\x01 \x01(\x0c\x12\x11\n\texpire_ms\x18\x02 \x01(\x03\"\xa9\x01\n\tLmsRecord\x12\x0e\n\x06lms_id\x18\x01 \x01(\t\x12\x35\n\x0cregistration\x18\x02 \x01(\x0b\x32\x1f.gaia.access.v1.LmsRegistration\x12\x13\n\x0bregister_ms\x18\x03 \x01(\x03\x12\x15\n\rsecret_sha256\x18\x04 \x01(\x0c\x12\x11\n\texpire_ms\x18\x05 \x01(\x03\x12\x16\n\x0eremoved_issuer\x18\x06 \x01(\tB\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -36,9 +36,9 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_PRINCIPALRECORD']._serialized_start=86
   _globals['_PRINCIPALRECORD']._serialized_end=440
   _globals['_CREDENTIALRECORD']._serialized_start=443
-  _globals['_CREDENTIALRECORD']._serialized_end=591
-  _globals['_INVITATIONRECORD']._serialized_start=593
-  _globals['_INVITATIONRECORD']._serialized_end=653
-  _globals['_LMSRECORD']._serialized_start=656
-  _globals['_LMSRECORD']._serialized_end=825
+  _globals['_CREDENTIALRECORD']._serialized_end=621
+  _globals['_INVITATIONRECORD']._serialized_start=623
+  _globals['_INVITATIONRECORD']._serialized_end=683
+  _globals['_LMSRECORD']._serialized_start=686
+  _globals['_LMSRECORD']._serialized_end=855
 # @@protoc_insertion_point(module_scope)

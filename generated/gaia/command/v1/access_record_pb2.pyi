@@ -116,6 +116,7 @@ class CredentialRecord(_message.Message):
     CREATED_BY_FIELD_NUMBER: _builtins.int
     LABEL_FIELD_NUMBER: _builtins.int
     RETIRE_MS_FIELD_NUMBER: _builtins.int
+    CLOSED_CLASSROOM_IDS_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """Index of the log entry that issued it."""
     token_sha256: _builtins.bytes
@@ -130,6 +131,10 @@ class CredentialRecord(_message.Message):
     """Name for people."""
     retire_ms: _builtins.int
     """When a new token gave it an earlier end; 0 if none did, or below feature level 19."""
+    @_builtins.property
+    def closed_classroom_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Classrooms of its teacher that it does not open, sorted."""
+
     def __init__(
         self,
         *,
@@ -140,10 +145,11 @@ class CredentialRecord(_message.Message):
         created_by: _builtins.str = ...,
         label: _builtins.str = ...,
         retire_ms: _builtins.int = ...,
+        closed_classroom_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["create_ms", b"create_ms", "created_by", b"created_by", "expire_ms", b"expire_ms", "label", b"label", "number", b"number", "retire_ms", b"retire_ms", "token_sha256", b"token_sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["closed_classroom_ids", b"closed_classroom_ids", "create_ms", b"create_ms", "created_by", b"created_by", "expire_ms", b"expire_ms", "label", b"label", "number", b"number", "retire_ms", b"retire_ms", "token_sha256", b"token_sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -287,6 +287,9 @@ def rosters():
     log.do(invite_lms=lms | {"lifetime_ms": HOUR})
     log.do(register_lms=lms | {"registration": {"issuer": "lms"}})
     log.do(put_classroom={"classroom_id": "lms:1"})
+    log.do(put_classroom={"classroom_id": "lms:2", "teacher_ids": ["lms:7"]})
+    signing_in = {"teacher_id": "lms:7", "token_sha256": b"7" * 32}
+    log.do(sign_in=signing_in | {"closed_classroom_ids": ["lms:2"]})
     log.do(delete_lms={"lms_id": "lms"})
     log.do(put_school={"school_id": "oak"})
     known = {"students": [b"enrolled"], "with_people": True, "with_terms": True, "has_ended": True}
