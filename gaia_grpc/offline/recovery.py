@@ -142,6 +142,15 @@ def find_cluster_id(path: Path, passphrase: bytes = b"") -> str | None:
         return None
 
 
+def find_former_ids(path: Path, passphrase: bytes = b"") -> tuple[str, ...]:
+    """Returns the clusters from which that of a backup was restored, if the file tells."""
+    try:
+        with closing(read_backup(path, passphrase if is_encrypted(path) else b"")) as content:
+            return tuple(first_header(content).former_cluster_ids)
+    except GaiaError, OSError:
+        return ()
+
+
 def find_position(path: Path, passphrase: bytes = b"") -> tuple[int, int] | None:
     """Returns term and index of a backup's last entry; None if the file does not tell.
 

@@ -26,7 +26,7 @@ from gaia_grpc.cli.upkeep.setup_copy import (
     unpack_setup,
 )
 from gaia_grpc.common.wire import varint
-from gaia_grpc.errors import StorageError, StorageFullError
+from gaia_grpc.errors import ConfigError, StorageError, StorageFullError
 from gaia_grpc.node.snapshots.contents import count_contents
 from gaia_grpc.offline.recovery import (
     find_cluster_id,
@@ -211,9 +211,10 @@ def test_a_clear_copy_stays_until_it_is_sealed_and_does_not_come_back(
     assert [path.name for path in tmp_path.iterdir()] == ["setup-north.sealed"]
 
 
-def put(path, cluster_id, term, index, passphrase=b"", level=18):
+def put(path, cluster_id, term, index, passphrase=b"", level=18, former=()):
     """Writes a backup that is only a header, with the label of its feature level."""
-    content = [snapshot({"header": {"cluster_id": cluster_id, "feature_level": level}})]
+    header = {"cluster_id": cluster_id, "feature_level": level, "former_cluster_ids": former}
+    content = [snapshot({"header": header})]
     write_backup(path, SnapshotMeta(Index(index), Term(term), b""), content)
     if passphrase:
         seal_backup(path, passphrase)
@@ -256,6 +257,27 @@ def test_after_a_restore_the_new_clusters_backup_is_the_newest(gaia, tmp_path):
     assert all(each.exists() for each in lost)
 
 
+@pytest.mark.parametrize("key", [b"", b"k"])
+@pytest.mark.parametrize(
+    ("writers", "is_clear"),
+    [("SSAA", True), ("SASS", True), ("SAC", True), ("SASA", False), ("SASAS", False),
+     ("SAAB", False), ("SACSC", False)],
+)  # fmt: skip
+def test_a_restore_does_not_guess_between_a_school_and_its_copy(
+    tmp_path, quick_keys, key, writers, is_clear
+):
+    """A and B are restored from S, and C from A."""
+    origins = {"S": "", "A": "S", "B": "S", "C": "SA"}
+    for day, each in enumerate(writers, 1):
+        last = put(tmp_path / name(day), each, 1, day, key, former=list(origins[each]))
+    if is_clear:
+        assert backups.find_to_restore(tmp_path, key) == last
+        return
+    for find in (backup._choose_newest, find_setup):
+        with pytest.raises(ConfigError, match=f"same origin.*{last.name} and "):
+            find(tmp_path, key)
+
+
 @pytest.mark.parametrize("keep", [("--keep", "3"), ("--keep-days", "3")])
 def test_backups_from_before_a_restore_go_once_the_new_cluster_has_enough(
     gaia, tmp_path, setup, monkeypatch, keep
@@ -281,9 +303,13 @@ def test_backups_from_before_a_restore_go_once_the_new_cluster_has_enough(
     ]
     assert gaia("backup", str(tmp_path / "named.backup"))[0] == 0
     assert back_up(10) == back_up(11) == [True] * 7
-    assert back_up(13) == back_up(14) == [False] * 2 + [True] * 5
+    assert back_up(13) == back_up(14) == back_up(15) == [False] * 2 + [True] * 5
+    # The cluster that has run beside this one may be the school's. Its backups go only by hand.
+    assert (tmp_path / name(10)).exists()
+    assert not (tmp_path / name(11)).exists()
+    others[2].unlink()
     # A file that somebody has named stays, and so do the copies that its restore needs.
-    assert back_up(15) == [False, False, True, False, False, True, True]
+    assert back_up(16) == [False, False, True, False, False, True, True]
 
 
 def test_backups_from_before_a_restore_stay_while_a_skip_is_on_probation(

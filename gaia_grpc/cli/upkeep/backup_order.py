@@ -13,7 +13,7 @@ from typing import NamedTuple
 from gaia_grpc.common.bounded import read_small
 from gaia_grpc.common.private_files import write_private
 from gaia_grpc.errors import ConfigError
-lazy from gaia_grpc.offline.recovery import find_cluster_id, find_position
+lazy from gaia_grpc.offline.recovery import find_cluster_id, find_former_ids, find_position
 
 LAST_CLUSTER = "gaia-last-cluster"
 INCOMPLETE = "gaia-incomplete"
@@ -85,6 +85,42 @@ def find_backups(folder: Path, passphrase: bytes = b"") -> list[Stored]:
     last = _find_last_cluster(folder, files)
     # An unreadable file may be the newest one, and must not be passed over in silence.
     return sorted(sort_by_log(files), key=lambda each: each.cluster_id in (last, None))
+
+
+def dated_files(files: Iterable[Stored], cluster_id: str | None) -> list[Path]:
+    """Returns a cluster's backups by their dates. A date in the future tells nothing."""
+    now = datetime.now(UTC)
+    own = [each.path for each in files if each.cluster_id == cluster_id and date_of(each.path)]
+    return sorted(each for each in own if not is_ahead(each, now))
+
+
+def has_outlived(former: Sequence[Path], restored: Sequence[Path]) -> bool:
+    """Returns whether a cluster has run beside one that was restored from it, by `dated_files`."""
+    return bool(former and restored) and former[-1] > restored[0]
+
+
+def find_rival(files: Sequence[Stored], passphrase: bytes) -> Path | None:
+    """Returns the newest backup of a cluster that may be the school's, instead of the last file's.
+
+    Nothing tells a test copy from a cluster that has replaced another, except that the other ends.
+    """
+    last = files[-1]
+    others = {
+        at.cluster_id: at.path for at in files if at.cluster_id not in (last.cluster_id, None)
+    }
+    former_ids = {*find_former_ids(last.path, passphrase)} if others else set()
+    own = dated_files(files, last.cluster_id)
+    for cluster_id, path in others.items():
+        its, its_former_ids = dated_files(files, cluster_id), find_former_ids(path, passphrase)
+        if cluster_id in former_ids:
+            is_rival = has_outlived(its, own)
+        elif last.cluster_id in its_former_ids:  # a copy that has ended is none
+            is_rival = bool(its) and any(its[0] < each < its[-1] for each in own)
+        else:
+            is_rival = not former_ids.isdisjoint(its_former_ids)
+        if is_rival:
+            return path
+    return None
 
 
 def note_last_cluster(folder: Path, cluster_id: str, files: Iterable[Stored]) -> None:

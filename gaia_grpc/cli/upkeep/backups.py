@@ -9,6 +9,7 @@ from gaia_grpc.cli.upkeep.backup_order import (
     INCOMPLETE,
     date_of,
     find_backups,
+    find_rival,
     is_ahead,
     read_folder,
     read_note,
@@ -31,6 +32,18 @@ def find_newest(folder: Path, passphrase: bytes = b"") -> Path:
     if not found:
         raise ConfigError(f"{folder} has no file of `gaia backup --keep`")
     return found[-1].path
+
+
+def find_to_restore(folder: Path, passphrase: bytes) -> Path:
+    """Like `find_newest`, but also raises `ConfigError` if that may be a test copy's."""
+    newest = find_newest(folder, passphrase)
+    if rival := find_rival(find_backups(folder, passphrase), passphrase):
+        raise ConfigError(
+            f"{folder} has the backups of two clusters with the same origin, such as a school's "
+            f"and its test copy's. Their newest are {newest.name} and {rival.name}: give `gaia "
+            "restore` the right file, or move the other cluster's files away"
+        )
+    return newest
 
 
 def group_by_cluster(folder: Path, passphrase: bytes) -> dict[str | None, list[Path]]:

@@ -35,11 +35,13 @@ def advise_after_restore(contents: Contents, valid: Sequence[Principal]) -> str:
         "- Students who were deleted since then are back. Delete each again:",
         "    gaia classrooms forget-student ID --yes",
         "- Tasks that were deleted since then are back. Delete them again: gaia tasks delete",
-        "- Rosters are those of that time. Import the newest ones again.",
+        "- Rosters are those of that time. Import a full export again.",
         "- Join codes and students' personal links are revoked. Teachers must hand out new ones.",
         "- Schedules and pauses are those of that time. Before you start the workers, check:",
         "    gaia schedules",
         "    gaia tasks policy",
+        "- Budgets have gone back: what was spent since then can be spent again. Correct each:",
+        "    gaia budgets correct ACCOUNT SPENT",
     ]
     if contents.principals:
         lines += [

@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from errno import EINVAL, ELOOP, ENOENT
 from pathlib import Path, PurePosixPath
 
-from gaia_grpc.cli.upkeep.backups import find_newest
+from gaia_grpc.cli.upkeep.backups import find_to_restore
 from gaia_grpc.common.private_files import FOLDER_MODE, write_private
 from gaia_grpc.errors import ConfigError, GaiaError
 lazy from gaia_grpc.offline.recovery import (
@@ -77,7 +77,7 @@ def find_setup(backups: Path, passphrase: bytes = b"") -> SavedSetup:
     Raises `PassphraseNeededError`, `StorageError` for a wrong passphrase, and `ConfigError`.
     A passphrase that nothing needs is ignored.
     """
-    newest = find_newest(backups, passphrase)
+    newest = find_to_restore(backups, passphrase)
     source, files = _read_setup(newest, passphrase)
     if not {PurePosixPath("tls"), PurePosixPath("gaia")} <= files.keys():
         raise ConfigError(
