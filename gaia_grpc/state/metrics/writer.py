@@ -19,6 +19,7 @@ from gaia_grpc.state.alerts.table import AlertsTable
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import (
     HISTORY_LEVEL,
+    LATE_BATCH_LEVEL,
     LEADING_LEVEL,
     RECORD_RIGHTS_LEVEL,
     RECORDS_LEVEL,
@@ -125,6 +126,13 @@ class WindowWriter:
         """
         if not content.columns and not content.gaps:
             return 0, 0, 0, 0
+        if self._is_from_an_earlier_class(target, content):
+            cost_us = BATCH_US + len(content.columns) * COLUMN_US + content.count // METRICS_A_US
+            if only_whole or not self._context.work.has_room(cost_us):
+                return None
+            self._context.work.spent_us += cost_us
+            self._lessons.note_batch(target.classroom_id, target.key, content.columns, None)
+            return 0, content.count, content.count, 0
         timeline = target.timeline
         if timeline is None:
             timeline = self._timelines.open(target.timeline_id, self._context.now_ms)
@@ -139,6 +147,22 @@ class WindowWriter:
             return None
         self._context.work.spent_us += cost_us
         return self._store(timeline, target, content, plan)
+
+    def _is_from_an_earlier_class(self, target: Target, content: Content) -> bool:
+        """Whether a batch is too old for the window, and its student has worked elsewhere since.
+
+        It must not move her: that would close her alerts in the present classroom.
+        """
+        window, named, context = target.window, target.classroom_id, self._context
+        if window is None or named == window.classroom_id or not (named and window.classroom_id):
+            return False
+        if target.timeline_id or context.feature_level < LATE_BATCH_LEVEL:
+            return False
+        offsets_ms = [*(at.newest_ms for at in content.columns), *(at[1] for at in content.gaps)]
+        newest_ms = target.base_ms + max(offsets_ms)
+        return newest_ms <= context.now_ms - self._window_ms and any(
+            each.times and each.times[-1] > newest_ms for each in window.series.values()
+        )
 
     def record(
         self, classroom_id: str, events: Sequence[tuple[Key, str, int]], *, moves: bool = False

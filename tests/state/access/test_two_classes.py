@@ -1,10 +1,11 @@
 """Rights follow the classroom of each record: a student with two teachers, and one who moves."""
 
 import pytest
+from gaia.alert.v1.alert_pb2 import ALERT_STATE_OPEN
 from gaia.command.v1 import query_pb2
 
 from gaia_grpc.state.base import page_tokens
-from gaia_grpc.state.base.commands import RECORD_RIGHTS_LEVEL
+from gaia_grpc.state.base.commands import LATE_BATCH_LEVEL, RECORD_RIGHTS_LEVEL
 from gaia_grpc.state.base.refusal import INVALID_ARGUMENT, NOT_FOUND
 from tests.state.access.school import with_class
 from tests.state.metrics.lessons import ROOM, counts
@@ -178,3 +179,26 @@ def test_an_operator_who_names_no_school_files_an_intervention_in_no_classroom()
     school.do(put_school={"school_id": "oak"})
     school.do(put_classroom={"classroom_id": "oak-5b", "student_ids": ["ana"]}, school_id="oak")
     assert visit(school, "pat", teacher_id="kim").intervention.classroom_id == ""
+
+
+@pytest.mark.parametrize("is_omission", [False, True])
+@pytest.mark.parametrize(
+    ("level", "age_s", "stays"),
+    [
+        (LATE_BATCH_LEVEL, 1_800, True),
+        (LATE_BATCH_LEVEL, 300, True),
+        (LATE_BATCH_LEVEL, 299, False),
+        (LATE_BATCH_LEVEL - 1, 1_800, False),
+    ],
+)
+def test_an_old_batch_of_another_class_closes_no_request_for_help(level, age_s, stays, is_omission):
+    school = shared_student(level)
+    school.publish([("help", 1.0, school.now_ms)], classroom_id=OTHER)
+    if is_omission:
+        school.omit(("error", 1, school.now_ms - age_s * 1_000))
+    else:
+        result = school.errors(age_s)
+        assert result.expired_count == stays
+    [alert] = school.alerts()
+    assert (alert.state == ALERT_STATE_OPEN) is stays
+    assert school.window().classroom_id == (OTHER if stays else ROOM)
