@@ -547,3 +547,19 @@ def test_the_null_of_a_database_is_no_date(tmp_path, no_date):
     files = {"classes.csv": "sourcedId,title\nc,Maths\n", "enrollments.csv": rows}
     export = read_export(write(tmp_path / "export", files), TODAY_MS)
     assert (export.rosters["c"].student_ids, export.notes) == ({"u"}, [])
+
+
+@pytest.mark.parametrize("end", ["\n\x1a", "\x1a"])
+def test_a_ctrl_z_at_the_end_is_no_row(tmp_path, end):
+    users = f"sourcedId,enabledUser\nkim,true{end}"
+    export = read_export(one_class(tmp_path, "5b,kim,teacher,,\n", users=users), TODAY_MS)
+    assert (export.rosters["5b"].teacher_ids, export.defects) == ({"kim"}, [])
+
+
+def test_an_export_in_two_encodings_is_refused_with_a_cure_that_works(tmp_path):
+    folder = one_class(tmp_path, "5b,zoë,student,,\n")
+    (folder / "classes.csv").write_text("sourcedId,title\n5b,Français\n", "cp1252")
+    with pytest.raises(InvalidArgumentError, match=r"enrollments\.csv is in UTF-8.*CSV UTF-8"):
+        running(folder, encoding="cp1252")
+    (folder / "enrollments.csv").write_text(f"{HEAD}5b,zoë,student,,\n", "utf-8-sig")
+    assert running(folder, encoding="cp1252") == [Roster("5b", "Français", set(), {"zoë"})]
