@@ -97,7 +97,7 @@ async def test_a_burst_that_just_fits_its_deadline_begins_whole_and_in_order(por
 @pytest.mark.parametrize(
     ("flooded", "method", "connection"),
     [
-        *[(READ, each, "flood") for each in arrivals.VITAL],
+        *[(READ, each, "flood") for each in (*arrivals.VITAL, arrivals.WATCH_HEALTH)],
         (ENQUEUE_TASK, READ, "flood"),
         (READ, READ, "other"),
         (ENQUEUE_TASK, ENQUEUE_TASK, "other"),

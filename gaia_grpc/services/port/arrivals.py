@@ -44,7 +44,9 @@ VITAL = (
     "/gaia.session.v1.SessionService/Heartbeat",
     "/gaia.cluster.v1.ClusterService/GetStatus",
 )
-OWN_LANES = frozenset((*VITAL, *NEW_WORK))
+WATCH_HEALTH = "/grpc.health.v1.Health/Watch"
+"""With the service config, a new channel sends no call until this one has answered."""
+OWN_LANES = frozenset((*VITAL, WATCH_HEALTH, *NEW_WORK))
 """The methods that a transport must tell from the others."""
 STREAMED = "streamed"
 """Stands for the methods of those other calls of streams."""
@@ -141,6 +143,7 @@ class Arrivals:
         self._tasks, self._metrics = _Lane(self.backlog), _Lane(self.metric_backlog)
         self._others = _Lane(self.write_backlog)
         self._lanes = {each: _Lane() for each in VITAL} | dict.fromkeys(NEW_WORK, self._tasks)
+        self._lanes[WATCH_HEALTH] = self._lanes[VITAL[0]]
         self._lanes[PUBLISH_METRICS] = self._metrics
         self._lanes[STREAMED] = _Lane(self.streamed_backlog)
         self._all_lanes = (*dict.fromkeys(self._lanes.values()), self._others)
