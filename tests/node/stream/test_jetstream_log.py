@@ -19,7 +19,7 @@ from gaia_grpc.errors import (
 )
 from gaia_grpc.node.api import SnapshotSummary
 from gaia_grpc.node.snapshots.taking import SnapshotOutdatedError
-from gaia_grpc.node.stream.jetstream import connection
+from gaia_grpc.node.stream.jetstream import bucket, connection
 from gaia_grpc.node.stream.jetstream.credentials import read_login
 from gaia_grpc.node.stream.opening import make_stream
 from gaia_grpc.node.stream.patience import insist
@@ -32,6 +32,7 @@ from gaia_grpc.testing.network import Network
 from tests.state.harness import Log
 from tests.support.local_cluster import until
 from tests.support.nats_cell import ALONE, ask_nats
+from tests.support.patience import PATIENCE_S
 
 
 @pytest.fixture
@@ -301,3 +302,39 @@ def test_a_creds_file_may_come_from_windows_but_must_be_whole(tmp_path):
     file.write_text(text[:-9])
     with pytest.raises(ConfigError, match=r"neither a \.creds file"):
         read_login(str(file))
+
+
+async def test_an_erasure_has_an_obstacle_while_a_server_misses_the_filler(
+    tmp_path, connect, monkeypatch
+):
+    servers = NatsServers(tmp_path, free_ports(6))
+    servers.start()
+    try:
+        stream = await connect(servers.url, copies=3)
+        await insist(ALONE, lambda: stream.fill_snapshots(1_000))
+        assert not stream.erasure_obstacle
+        with monkeypatch.context() as patch:
+            patch.setattr(bucket, "_CATCH_UP_S", 1.0)
+            servers.servers["s3"].kill()
+            await insist(ALONE, lambda: stream.fill_snapshots(1_000))
+            assert stream.erasure_obstacle.endswith("behind: s3")
+        servers.start()
+        async with asyncio.timeout(PATIENCE_S):
+            while stream.erasure_obstacle:
+                await insist(ALONE, lambda: stream.fill_snapshots(1_000))
+    finally:
+        servers.stop()
+
+
+async def test_an_erasure_has_an_obstacle_while_any_server_is_too_old(nats, connect):
+    def greet(_, writer):
+        writer.write(b'INFO {"server_id":"N1.2","version":"2.14.9","go":"go1.26.1"}\r\n')
+        writer.close()
+
+    stream = await connect(nats.url)
+    async with await asyncio.start_server(greet, "127.0.0.1") as old:
+        stream._connection._servers.append(f"nats://127.0.0.1:{old.sockets[0].getsockname()[1]}")
+        await stream.fill_snapshots(1_000)
+    assert "NATS 2.14" in stream.erasure_obstacle
+    await stream.fill_snapshots(1_000)
+    assert not stream.erasure_obstacle

@@ -11,6 +11,7 @@ came between. The next snapshot deletes the fence, and stands in for it.
 
 import asyncio
 import os
+import time
 import uuid
 from contextlib import suppress
 from pathlib import Path
@@ -27,6 +28,8 @@ from gaia_grpc.storage.files import translate_os_error
 
 _MAX_CHUNK_BYTES = 512 << 10
 _HEADER_BYTES = 128
+_CATCH_UP_S = 5.0
+_LOOK_S = 0.05
 _MAX_FILLER_BYTES = 128 << 10
 """Writes of the log wait behind each message."""
 
@@ -102,17 +105,39 @@ class Bucket:
             raise SnapshotOutdatedError("the snapshot holds data that was deleted meanwhile")
         return "done" in newer
 
-    async def fill(self, size_bytes: int) -> None:
-        """See `LogStream.fill_snapshots`. By its index 0, each snapshot deletes what is left."""
+    async def fill(self, size_bytes: int) -> list[str]:
+        """See `LogStream.fill_snapshots`. By its index 0, each snapshot deletes what is left.
+
+        Returns the servers that have missed it. When they catch up, they skip what is deleted.
+        """
         subject = f"{self._prefix}.0.{uuid.uuid4().hex}.filler"
         chunk_bytes = min(_MAX_FILLER_BYTES, self._chunk_bytes())
         try:
             for _ in range(0, size_bytes, chunk_bytes):
                 # Random, because the servers compress their own Raft logs.
                 await self._publish(subject, os.urandom(chunk_bytes))
+            return await self._wait_for_servers()
         finally:
             with suppress(GaiaError):
                 await self.delete(subject)
+
+    async def _wait_for_servers(self) -> list[str]:
+        """Waits until each server has all messages so far; returns those that don't get them.
+
+        The flag `current` can't tell: it is false for a healthy server that is busy.
+        """
+        stored: set[str | None] = set()
+        until_s = time.monotonic() + _CATCH_UP_S
+        while True:
+            with self._connection.jetstream() as jetstream:
+                cluster = (await jetstream.stream_info(self._name)).cluster
+            others = (cluster and cluster.replicas) or []
+            # A new leader knows no lag of a server from which it has not heard.
+            stored.update(at.name for at in others if at.active and not (at.lag or at.offline))
+            behind = sorted(str(each.name) for each in others if each.name not in stored)
+            if not behind or time.monotonic() > until_s:
+                return behind
+            await asyncio.sleep(_LOOK_S)
 
     async def load(self, summary: SnapshotSummary, path: Path) -> None:
         """See `LogStream.load_snapshot`."""

@@ -16,8 +16,9 @@ import time
 import weakref
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from typing import Any
+from urllib.parse import urlsplit
 
 import structlog
 from nats.aio.client import Client
@@ -102,6 +103,23 @@ class _Client(Client):
         if info.get("max_payload", 0) > 0:
             self._max_payload = info["max_payload"]
         await super()._process_info(info, initial_connection)
+
+
+def _version_in(text: str) -> tuple[int, ...]:
+    found = re.search(r"(?<!\d)(\d+)\.(\d+)", text)
+    return WANTED_VERSION if found is None else (int(found[1]), int(found[2]))
+
+
+async def _greeted_version(server: str) -> tuple[int, ...]:
+    """A server greets before TLS and any credential. One that is down shows by its lag."""
+    address = urlsplit(server)
+    with suppress(OSError, ValueError):
+        async with asyncio.timeout(1):
+            reader, writer = await asyncio.open_connection(address.hostname, address.port or 4222)
+            with closing(writer):
+                greeting = (await reader.readline()).decode()
+                return _version_in(greeting.partition('"version"')[2])
+    return WANTED_VERSION
 
 
 class Connection:
@@ -260,9 +278,12 @@ class Connection:
             or f"no NATS server answers at {self._names} ({cause}): start them, or correct --engine"
         )
 
+    async def oldest_version(self) -> tuple[int, ...]:
+        """Returns the lowest version of the servers that greet; they differ during an upgrade."""
+        return min(await asyncio.gather(*map(_greeted_version, self._servers)))
+
     def _note_version(self, text: str) -> None:
-        found = re.search(r"(?<!\d)(\d+)\.(\d+)", text)
-        version = WANTED_VERSION if found is None else (int(found[1]), int(found[2]))
+        version = _version_in(text)
         if version < WANTED_VERSION and version != self.version:
             log.warning(
                 "engine_too_old",

@@ -66,6 +66,10 @@ class JetStreamLog:
         self._config = config
         self._receipts = f"_INBOX.{uuid.uuid4().hex}"
         self._generations: list[streams.Names] = []
+        self._behind: list[str] = []
+        """The servers that have missed the last filler."""
+        self._oldest_version: tuple[int, ...] = WANTED_VERSION
+        """Of the servers that answered then."""
         self._choose(streams.Names(cell, 1))
 
     def _choose(self, names: streams.Names) -> None:
@@ -81,7 +85,9 @@ class JetStreamLog:
 
     @property
     def erasure_obstacle(self) -> str:
-        if (version := self._connection.version) >= WANTED_VERSION:
+        if self._behind:
+            return f"start or repair each NATS server that is behind: {', '.join(self._behind)}"
+        if (version := min(self._connection.version, self._oldest_version)) >= WANTED_VERSION:
             return ""
         return (
             f"NATS {dotted(version)} may keep it in its files: upgrade all servers to "
@@ -245,7 +251,8 @@ class JetStreamLog:
         await self._bucket.fence(index)
 
     async def fill_snapshots(self, size_bytes: int) -> None:
-        await self._bucket.fill(size_bytes)
+        self._behind = await self._bucket.fill(size_bytes)
+        self._oldest_version = await self._connection.oldest_version()
 
     async def load_snapshot(self, summary: SnapshotSummary, path: Path) -> None:
         await self._bucket.load(summary, path)
