@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import sys
+from base64 import b64decode
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -225,3 +226,24 @@ async def test_a_new_image_takes_no_second_peer_while_one_is_down(tmp_path):
         assert plane.images() == ["gaia"] * 3
         plane.kubectl("delete", "pod", "gaia-0", "--wait=false")
         await until(lambda: plane.images() == ["gaia:2", "gaia", "gaia"])
+
+
+async def test_the_steps_for_a_stolen_machine_replace_the_secrets_that_the_pods_mount(tmp_path):
+    manual = (ROOT / "docs/operators/security.md").read_text()
+    steps = re.findall(
+        r"^kubectl (create secret .*) \| kubectl replace -f -$", manual, re.MULTILINE
+    )
+    manifest = (ROOT / "deploy/kubernetes/gaia.yaml").read_text()
+    (tmp_path / "new-tls").mkdir()
+    for name in ("new-tls/ca.pem", "new-tls/ca.key", "web.json", "grader.json", "backup.json"):
+        (tmp_path / name).write_text("new")
+    with ExitStack() as stack:
+        plane = ControlPlane(tmp_path, stack)
+        await plane.start()
+        for secret, step in zip(("gaia-ca", "gaia-credentials"), steps, strict=True):
+            assert f"secretName: {secret}\n" in manifest
+            plane.kubectl("create", "secret", "generic", secret, "--from-literal=ca.pem=old")
+            (tmp_path / "secret.yaml").write_text(plane.kubectl(*step.split()))
+            plane.kubectl("replace", "-f", "secret.yaml")
+            data = json.loads(plane.kubectl("get", "secret", secret, "-o", "json"))["data"]
+            assert {b64decode(each) for each in data.values()} == {b"new"}
