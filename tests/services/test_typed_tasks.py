@@ -2,6 +2,7 @@
 
 import asyncio
 import functools
+import threading
 from collections import Counter
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
@@ -518,6 +519,57 @@ async def test_the_deletion_of_its_student_stops_a_handler_and_ends_the_wait_for
             await eventually(lambda: rig.calls["stopped"])
             with pytest.raises(NotFoundError):
                 await waiting
+
+
+@pytest.mark.parametrize("way", ["enqueue", "key", "ensure", "thread"])
+async def test_a_handler_enqueues_nothing_for_its_deleted_student(rig, way):
+    """It has not noticed the deletion yet. A task that names nobody may still tell of it."""
+    is_deleted, outcomes = threading.Event(), []
+
+    @(caller := App(rig.client.addresses)).task("feedback")
+    async def feedback(text: str) -> None: ...
+
+    async def enqueue(**options):
+        if way == "ensure":
+            return await feedback.ensure(str(options), "text", **options)
+        key = {"idempotency_key": str(options)} if way == "key" else {}
+        return await feedback.enqueue("text", **key, **options)
+
+    async def follow_up():
+        for options in ({"student_id": "ana"}, {}):
+            try:
+                await enqueue(**options)
+                outcomes.append("added")
+            except NotFoundError:
+                outcomes.append("refused")
+
+    async def in_loop(_: None) -> None:
+        rig.calls["started"] += 1
+        waiting = asyncio.create_task(asyncio.to_thread(is_deleted.wait, TIMEOUT_S))
+        with suppress(asyncio.CancelledError):
+            await asyncio.shield(waiting)
+        await waiting
+        await follow_up()
+
+    def in_thread(_: None) -> None:
+        rig.calls["started"] += 1
+        is_deleted.wait(TIMEOUT_S)
+        for options in ({"student_id": "ana"}, {}):
+            try:
+                feedback.enqueue_blocking("text", **options)
+                outcomes.append("added")
+            except NotFoundError:
+                outcomes.append("refused")
+
+    essay = rig.app.task("essay")(in_thread if way == "thread" else in_loop)
+    async with rig.worker():
+        await rig.start(essay, None, student_id="ana")
+        await eventually(lambda: rig.calls["started"])
+        await rig.client.classrooms.delete_student_data("ana")
+        is_deleted.set()
+        await eventually(lambda: len(outcomes) == 2)
+    await asyncio.to_thread(caller.close)
+    assert outcomes == ["refused", "added"]
 
 
 async def test_a_retrying_step_discards_the_output_of_a_failed_try_and_books_its_cost(

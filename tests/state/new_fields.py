@@ -30,6 +30,7 @@ NOT_FOR_APPLY = (
     "put_schedule.no_student_data",  # the same
     "enqueue_child_tasks.tasks.student_id",  # it can only refuse; see tasks/test_students.py
     "complete_tasks.completions.refuse_unread",  # so can this; see tasks/test_dialogs.py
+    "enqueue_tasks.origin_task_id",  # and this; see tasks/test_students.py
 )
 """Paths that have no effect at any level, except that they may be copied with their message."""
 

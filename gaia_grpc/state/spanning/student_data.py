@@ -64,6 +64,7 @@ class StudentDataTable:
         self._tasks = tasks
         self._schools = StudentSchools(context, classrooms, lessons, answers, tasks)
         tasks.tasks.on_missing(self._note_missing_task)
+        tasks.tasks.watch_deletions(self._is_recent)
         self.last_index = 0
         """Index of the last deletion; 0 if there was none."""
         self.late_index = 0

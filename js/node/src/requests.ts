@@ -1,5 +1,6 @@
 // The options of a caller's calls, and the requests and errors that several of them share.
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { CallOptions } from "./cluster.js";
@@ -88,6 +89,9 @@ function toDuration(name: string, ms: number | undefined, leastMs: number) {
   return durationFromMs(Math.ceil(ms));
 }
 
+/** The task of the running handler. */
+export const runningTask = new AsyncLocalStorage<Task>();
+
 /** Returns an `EnqueueTaskRequest`. */
 export function newTask(taskType: string, data: unknown, options: EnqueueOptions) {
   const { idempotencyKey, priority, maxRetries, fairKey, account, studentId } = options;
@@ -96,6 +100,7 @@ export function newTask(taskType: string, data: unknown, options: EnqueueOptions
   const payload = encode(data);
   // A key compares the bytes of `payload`, and must not depend on the order of an object's keys.
   const compared = idempotencyKey && payload !== data ? withSortedKeys(payload) : payload;
+  const origin = studentId ? runningTask.getStore() : undefined;
   return {
     taskType,
     payload: compared,
@@ -108,6 +113,7 @@ export function newTask(taskType: string, data: unknown, options: EnqueueOptions
     fairKey,
     account,
     studentId,
+    originTaskId: origin?.studentId === studentId ? origin?.taskId : undefined,
     headers: withTraceContext(options.headers),
     requestId: randomUUID(),
   };

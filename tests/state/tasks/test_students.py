@@ -5,7 +5,7 @@ import random
 import pytest
 
 from gaia_grpc.common.task_parts import WAIT_TYPE
-from gaia_grpc.state.base.commands import STUDENT_TASKS_LEVEL
+from gaia_grpc.state.base.commands import ORIGIN_LEVEL, STUDENT_TASKS_LEVEL
 from gaia_grpc.state.base.work import ENTRY_US
 from gaia_grpc.state.spanning import student_export
 from gaia_grpc.state.tasks import bulk as bulk_actions
@@ -510,3 +510,21 @@ def test_below_its_level_a_filter_with_only_a_student_is_empty_and_cancels_nothi
     log.enqueue()
     body = {"action": "BULK_ACTION_CANCEL", "filter": {"student_id": ANA}}
     assert "the filter is empty" in log.refuse(bulk_update_tasks=body).message
+
+
+@pytest.mark.parametrize("level", [ORIGIN_LEVEL - 1, ORIGIN_LEVEL])
+def test_the_handler_of_a_deleted_student_enqueues_nothing_for_her(level):
+    def enqueue(student_id, origin=""):
+        tasks = [{"task_type": "essay", "affinity": "general", "student_id": student_id}]
+        return {"enqueue_tasks": {"tasks": tasks, "origin_task_id": origin}}
+
+    log = FlowLog(level=level)
+    log.do(**enqueue(BEN, "t-expired"))
+    ana, ben = (log.do(**enqueue(each)).tasks.tasks[0].task_id for each in (ANA, BEN))
+    forget(log)
+    log.do(**enqueue(BEN, ben))
+    refusal = log.apply_fields(**enqueue(ANA, ana)).refusal
+    is_refused = level >= ORIGIN_LEVEL
+    assert (refusal.reason == "NOT_FOUND", not listed(log, student_id=ANA)) == (is_refused,) * 2
+    # The refused text is in the log, which the peers must clean again.
+    assert (log.machine.cleaning_index == log.machine.applied_index) is is_refused

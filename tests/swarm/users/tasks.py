@@ -51,7 +51,8 @@ class Tasks(Names):
     def EnqueueTask(self):
         if self.is_crowded() and self.draw.random() < 0.97:
             return self.ClaimTasks(may_enqueue=False)
-        return "EnqueueTask", self.new_task("task")
+        origin = self.options("enqueue", origin_task_id=self.task_id)
+        return "EnqueueTask", self.new_task("task") | origin
 
     def after_EnqueueTask(self, request, response):
         self.tasks.append(response.task.task_id)
