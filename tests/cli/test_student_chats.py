@@ -12,7 +12,7 @@ from gaia_grpc.app import App, Dialog, Signal, step
 from gaia_grpc.cli.schools.student_chats import readable
 from gaia_grpc.cli.schools.student_page import page_of
 from gaia_grpc.client import Client, Fail, Worker, current_job
-from gaia_grpc.common.task_parts import WAIT_TYPE, message_key, wait_key
+from gaia_grpc.common.task_parts import WAIT_TYPE, mailbox_wait_key, message_key, wait_key
 from gaia_grpc.errors import TaskFailedError
 from gaia_grpc.testing import Cluster
 
@@ -79,6 +79,7 @@ async def test_a_chat_is_its_messages_and_replies():
             data = await client.classrooms.export_student_data("ana")
     assert rows(data, "Chat") == [
         [
+            ("Remembered", "Reply 2"),
             ("Message to tutor", WICKED),
             ("Reply", "Reply 1"),
             ("Message to tutor", "Fail"),
@@ -88,7 +89,6 @@ async def test_a_chat_is_its_messages_and_replies():
             ("Reply", "Reply 2"),
             ("Message to tutor", "May I?"),
             ("Reply (not finished)", "-"),
-            ("Remembered", "Reply 2"),
         ]
     ]
     assert rows(data, "Approvals and other signals")[0][0] == ("verdict", "no", "-", "true")
@@ -113,6 +113,32 @@ def test_a_reply_follows_its_own_message_and_outlives_it():
         data.tasks.add(task_id=f"to-{each}", parent_task_id="gone", **done)
         data.task_replies.add(task_id=f"to-{each}", message_key=message_key("m", each))
     assert [text for _, text in rows(data, "Chat")[0]] == ["b?", "b!", "c?", "c!", "about a", "a!"]
+
+
+def flow(**fields):
+    return task_pb2.Task(task_id="gone", task_type="chat", **fields)
+
+
+def test_a_chat_whose_messages_have_all_expired_is_still_a_chat():
+    idle = wait("a", mailbox_wait_key("tutor", 0, 0), state=task_pb2.TASK_STATE_SCHEDULED)
+    data = StudentData(tasks=[flow(payload=b'["Why?", "Ice"]', round=2), idle])
+    assert rows(data, "Chat") == [[("Remembered", "Why?"), ("Remembered", "Ice")]]
+    assert rows(data, "Tasks") == []
+    data.tasks[0].round = 0  # it has had no message
+    assert (rows(data, "Chat"), len(rows(data, "Tasks"))) == ([], 1)
+
+
+def test_a_chat_that_returns_its_state_prints_it_once():
+    done = {"state": task_pb2.TASK_STATE_COMPLETED, "payload": b'["Ice"]', "result": b'["Ice"]'}
+    data = StudentData(tasks=[flow(**done), wait("a", message_key("m", "a"), result=b'"Bye"')])
+    assert rows(data, "Chat") == [[("Remembered", "Ice"), ("Message to m", "Bye")]]
+
+
+def test_a_chat_without_replies_keeps_the_values_of_its_steps():
+    journal = b'{"step":"answer-0","value":"It is lighter","at":0.5}\n'
+    message = wait("a", message_key("m", "a"), result=b'"Why?"')
+    data = StudentData(tasks=[flow(checkpoint=journal), message])
+    assert rows(data, "Chat") == [[("Message to m", "Why?"), ("Steps", "answer-0: It is lighter")]]
 
 
 def test_an_open_wait_says_what_it_waits_for_and_a_sleep_has_no_row():

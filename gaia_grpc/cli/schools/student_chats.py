@@ -28,7 +28,7 @@ type Exchange = list[Task]
 
 
 class TaskRows:
-    """A chat is a flow that has messages or replies."""
+    """A chat is a flow that has messages or replies, or waits for a message in a later round."""
 
     def __init__(self, data: StudentData) -> None:
         self._tasks = {each.task_id: each for each in data.tasks}
@@ -46,18 +46,28 @@ class TaskRows:
                     unanswered.pop((flow_id, key)).append(task)
                 else:
                     self._chats[flow_id].append([task])
+            elif self._awaits_later_message(task):  # all earlier ones may have expired
+                self._chats.setdefault(flow_id, [])
+
+    def _awaits_later_message(self, task: Task) -> bool:
+        is_wait = task.task_type == WAIT_TYPE and parse_wait(task.idempotency_key)[0] == "mailbox"
+        flow = self._tasks.get(task.parent_task_id)
+        return is_wait and flow is not None and flow.round > 0
 
     def chats(self) -> Iterator[list[Cells]]:
         """Yields the rows of each chat: a time, what the row is, and its text."""
         for flow_id, exchanges in self._chats.items():
             rows = [row for each in exchanges for row in self._exchange(each)]
             if (flow := self._tasks.get(flow_id)) is not None:
-                time, state = time_text(flow.update_time), _parsed(flow.payload)
-                parts = state if isinstance(state, list) else [state]
-                texts = [("Remembered", _words(each)) for each in parts]
-                texts += self._outcome(flow, "The chat")
-                rows += [(time, label, text) for label, text in texts if text]
+                rows = [*_remembered(flow), *rows, *self._ending(flow, exchanges)]
             yield rows
+
+    def _ending(self, flow: Task, exchanges: list[Exchange]) -> Iterator[Cells]:
+        texts = self._outcome(flow, "The chat")
+        if all(task.task_type == WAIT_TYPE for each in exchanges for task in each):
+            texts.insert(0, ("Steps", _steps(flow.checkpoint) or ""))  # only they may have answers
+        shown = ("", readable(flow.payload))
+        return ((time_text(flow.update_time), *each) for each in texts if each[1] not in shown)
 
     def _exchange(self, exchange: Exchange) -> Iterator[Cells]:
         for task in exchange:
@@ -110,6 +120,13 @@ class TaskRows:
 def readable(content: bytes) -> str | None:
     """Returns JSON without its quotes and escapes, and other content as it is."""
     return _words(_parsed(content)) or None
+
+
+def _remembered(flow: Task) -> Iterator[Cells]:
+    """The state has no time of its own."""
+    state = _parsed(flow.payload)
+    texts = map(_words, state if isinstance(state, list) else [state])
+    return ((None, "Remembered", each) for each in texts if each)
 
 
 def _steps(checkpoint: bytes) -> str | None:

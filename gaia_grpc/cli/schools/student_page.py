@@ -267,9 +267,9 @@ def _about_tasks(data: StudentData) -> Iterator[str]:
     for rows in tasks.chats():
         yield _section(
             "Chat",
-            "The messages and replies that are still stored. Remembered is what the program keeps "
-            "for its next reply, which may include older ones. The same export as JSON also has "
-            "the input and the steps of each reply.",
+            "Remembered is what the program keeps for its next reply, such as the chat so far. "
+            "The messages and replies that are still stored follow it, and may repeat its end. "
+            "The same export as JSON also has the input and the steps of each reply.",
             "Time, What, Text", rows,
         )  # fmt: skip
     if signals := list(tasks.signals()):
