@@ -54,7 +54,7 @@ def test_a_teacher_marks_in_the_shell_and_a_students_text_stays_text(capsys, mon
             HOSTILE,
         )
         page = run("classrooms export-student ana --html")
-        assert "&lt;script&gt;alert(1)&lt;/script&gt; next line</td><td>wrong</td>" in page
+        assert "&lt;script&gt;alert(1)&lt;/script&gt;<br>next line</td><td>wrong</td>" in page
 
         assert run("answers undo 5b w-000000000001") == "taken back: 1 answer\n"
         assert "1 written answer," in run("classrooms forget-student ana --yes --no-compact")

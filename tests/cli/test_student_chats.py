@@ -141,6 +141,11 @@ def test_a_chat_without_replies_keeps_the_values_of_its_steps():
     assert rows(data, "Chat") == [[("Message to m", "Why?"), ("Steps", "answer-0: It is lighter")]]
 
 
+def test_a_text_keeps_its_lines():
+    data = StudentData(tasks=[wait("a", message_key("m", "a"), result=rb'"12\r\n345\n<br>"')])
+    assert "<td>12<br>345<br>&lt;br&gt;</td>" in page_of(data, [], "today")
+
+
 def test_an_open_wait_says_what_it_waits_for_and_a_sleep_has_no_row():
     about = b'{"tool":"mail","to":["<b>Zo\\u00eb</b>"]}'
     is_open = {"state": task_pb2.TASK_STATE_SCHEDULED}

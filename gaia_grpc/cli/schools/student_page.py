@@ -105,7 +105,7 @@ def _section(
 
 
 def _cell(cell: str | float | None) -> str:
-    text = escape(printable(cell_text(cell)))
+    text = "<br>".join(escape(printable(line)) for line in cell_text(cell).splitlines())
     return f"<time>{text}</time>" if _TIME.fullmatch(text) else text
 
 
