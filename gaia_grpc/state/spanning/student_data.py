@@ -64,7 +64,6 @@ class StudentDataTable:
         self._tasks = tasks
         self._schools = StudentSchools(context, classrooms, lessons, answers, tasks)
         tasks.tasks.on_missing(self._note_missing_task)
-        tasks.tasks.watch_deletions(self._is_recent)
         self.last_index = 0
         """Index of the last deletion; 0 if there was none."""
         self.late_index = 0
@@ -177,7 +176,10 @@ class StudentDataTable:
         if not self.last_index:
             return iter(())
         stored = snapshot_pb2.Deletions(
-            last_index=self.last_index, last_ms=self._last_ms, late_index=self.late_index
+            last_index=self.last_index,
+            last_ms=self._last_ms,
+            late_index=self.late_index,
+            stopped_task_numbers=list(self._tasks.tasks.forgetting.stopped),
         )
         return iter((stored.SerializeToString(deterministic=True),))
 
@@ -185,3 +187,4 @@ class StudentDataTable:
         stored = snapshot_pb2.Deletions.FromString(data)
         self.last_index, self.late_index = stored.last_index, stored.late_index
         self._last_ms = stored.last_ms
+        self._tasks.tasks.forgetting.stopped.update(dict.fromkeys(stored.stopped_task_numbers))

@@ -12,16 +12,18 @@ seconds.
 from collections.abc import Iterable
 from typing import Final
 
+from gaia_grpc.state.base.commands import ORIGIN_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.work import Backlog
 from gaia_grpc.state.tasks.endings import TaskEndings
-from gaia_grpc.state.tasks.record import OPEN_STATES, Task
+from gaia_grpc.state.tasks.record import COMPLETED, OPEN_STATES, Task
 from gaia_grpc.state.tasks.store import TaskStore
 from gaia_grpc.state.tasks.students import Group
 
 REASON: Final = "its student was deleted"
 DELETE_US: Final = 100
 """One task, with its text in the stored outcomes."""
+MOST_STOPPED: Final = 10_000
 
 
 class Forgetting:
@@ -31,6 +33,7 @@ class Forgetting:
         self._endings = endings
         self._left = Backlog("deleted_students", context.work, context.timers, self._delete_some)
         self.part = self._left.part
+        self.stopped = store.stopped
         store.accounts.is_forgetting = self.is_running
 
     def begin(self, groups: Iterable[Group]) -> None:
@@ -55,5 +58,9 @@ class Forgetting:
         for each in reversed([task, *self._store.children.ancestors(task)]):
             if each.state in OPEN_STATES:
                 self._endings.cancel(each, REASON)
+            if each.state != COMPLETED and self._context.feature_level >= ORIGIN_LEVEL:
+                self.stopped[each.number] = None
+                if len(self.stopped) > MOST_STOPPED:
+                    self.stopped.popitem(last=False)
         if self._store.numbered(task.number) is task:  # a full queue may have evicted it
             self._store.delete(task)

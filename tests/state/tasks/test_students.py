@@ -528,3 +528,35 @@ def test_the_handler_of_a_deleted_student_enqueues_nothing_for_her(level):
     assert (refusal.reason == "NOT_FOUND", not listed(log, student_id=ANA)) == (is_refused,) * 2
     # The refused text is in the log, which the peers must clean again.
     assert (log.machine.cleaning_index == log.machine.applied_index) is is_refused
+
+
+@pytest.mark.parametrize("origin", ["local", "t-000000004711", "deleted"])
+def test_the_deletion_of_one_student_refuses_nothing_for_another(origin):
+    """The origin may be that of a test or of another cluster, or be gone for another reason."""
+    log = FlowLog()
+    flow = chat(log, BEN)
+    log.do(cancel_task={"task_id": flow.task_id})
+    log.do(bulk_update_tasks={"action": "BULK_ACTION_DELETE", "filter": {"student_id": BEN}})
+    assert flow.task_id not in listed(log)
+    forget(log)
+    tasks = [{"task_type": "essay", "student_id": BEN}]
+    origin = flow.task_id if origin == "deleted" else origin
+    log.do(enqueue_tasks={"tasks": tasks, "origin_task_id": origin})
+
+
+def test_the_last_handlers_of_deleted_students_stay_refused(monkeypatch):
+    """The cancellation of the flow has ended its child before the deletion reaches it."""
+    monkeypatch.setattr(forgetting, "MOST_STOPPED", 2)
+    log = FlowLog()
+    log.do(enqueue_tasks={"tasks": [{"task_type": "flow", "student_id": ANA}]})
+    flow = log.take("flow")
+    assert not log.spawn(flow, 2)
+    child = log.take("part")
+    forget(log)
+    log.machine = restored(whole(log.machine))
+    log.advance(2 * 86_400_000)
+    tasks = [{"task_type": "essay", "student_id": ANA}]
+    for origin in (flow.task_id, child.task_id):
+        body = {"tasks": tasks, "origin_task_id": origin}
+        assert log.refuse(enqueue_tasks=body).reason == "NOT_FOUND"
+    assert len(log.tasks().forgetting.stopped) == 2

@@ -2365,22 +2365,30 @@ class Deletions(_message.Message):
     LAST_INDEX_FIELD_NUMBER: _builtins.int
     LAST_MS_FIELD_NUMBER: _builtins.int
     LATE_INDEX_FIELD_NUMBER: _builtins.int
+    STOPPED_TASK_NUMBERS_FIELD_NUMBER: _builtins.int
     last_index: _builtins.int
     """Index of the last DeleteStudentData."""
     last_ms: _builtins.int
     """Log time of that command, from feature level 24 on."""
     late_index: _builtins.int
     """Index of the last command that may have brought text about a deleted student."""
+    @_builtins.property
+    def stopped_task_numbers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The last tasks that were deleted with their students and had not completed, oldest first.
+        From feature level 34 on.
+        """
+
     def __init__(
         self,
         *,
         last_index: _builtins.int = ...,
         last_ms: _builtins.int = ...,
         late_index: _builtins.int = ...,
+        stopped_task_numbers: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_index", b"last_index", "last_ms", b"last_ms", "late_index", b"late_index"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_index", b"last_index", "last_ms", b"last_ms", "late_index", b"late_index", "stopped_task_numbers", b"stopped_task_numbers"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
