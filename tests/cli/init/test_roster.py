@@ -4,6 +4,7 @@ import asyncio
 from unittest.mock import Mock
 
 import pytest
+from gaia.classroom.v1.classroom_pb2 import GetKeptExportsResponse
 from gaia.cluster.v1.cluster_pb2 import GetStatusResponse
 from gaia.school.v1.school_pb2 import ListSchoolsResponse
 
@@ -17,7 +18,10 @@ from tests.client.recording_peer import RecordingPeer
 
 @pytest.fixture
 def init(tmp_path, monkeypatch):
-    """Returns a function that runs the step on a cell with these schools; `+` marks a prefix."""
+    """Returns a function that runs the step on a cell with these schools.
+
+    `+` marks a prefix, and `-` stands for a school that imports without a name.
+    """
 
     def run(schools, **choices):
         async def as_operator(work):
@@ -28,11 +32,14 @@ def init(tmp_path, monkeypatch):
         listed = [
             {"school_id": each.rstrip("+"), "open": True, "prefixed_ids": "+" in each}
             for each in schools.split()
+            if each != "-"
         ]
+        kept = [{"version": 1}] * ("-" in schools)
         machine.reset_mock()
         machine.settings = machine.record.settings
         with RecordingPeer() as peer:
             peer.responses["ListSchools"] = [ListSchoolsResponse(schools=listed)] * 2
+            peer.responses["GetKeptExports"] = [GetKeptExportsResponse(exports=kept)]
             school = first_class.read_school(export, "", force=choices.get("force", False))
             given = Choices(roster=export, **choices)
             first_class.set_up_class(machine, given, school, GetStatusResponse())
@@ -63,6 +70,20 @@ def test_no_export_replaces_the_names_of_another_school(init, schools, named, ca
     init("elm oak", school="oak")
     with pytest.raises(ConfigError, match=cause):
         init(schools, school=named)
+    init.machine.put.assert_not_called()
+
+
+@pytest.mark.parametrize("schools", ["- elm", "- elm+"])
+def test_a_first_school_without_a_name_keeps_its_names(init, monkeypatch, schools):
+    async def warn(machine, *_):
+        machine.warn("roster", "imported")
+
+    monkeypatch.setattr(first_class, "_import", warn)
+    for cell in ("-", schools):
+        assert init(cell) == "imported"
+        init.machine.put.assert_called_once()
+    with pytest.raises(ConfigError, match="has the names of the school that imports without"):
+        init(schools, school="elm")
     init.machine.put.assert_not_called()
 
 
