@@ -6,6 +6,7 @@ from pathlib import Path
 from tempfile import mkdtemp
 
 import pytest
+from gaia.classroom.v1.classroom_pb2 import ClassroomImport
 
 from gaia_grpc.client import Client
 from gaia_grpc.rosters.plan import Policy
@@ -153,6 +154,36 @@ async def test_a_second_export_needs_a_name_and_changes_no_class_of_the_first(im
         assert await rooms(client) == BEFORE | {"7c": "| cem"}
         [problem] = (await imports(client, Policy(source="typo"), **music)).problems
         assert "classes of the export music: 1 (7c)" in problem
+
+
+async def test_who_leaves_a_second_export_has_left_only_if_the_main_one_lacks_her(imports):
+    music = {"classes": "7c,A", "enrollments": "e7,7c,cem,student"}
+    async with cluster() as client:
+        await client.classrooms.put("club", teacher_ids=["kim", "max"], student_ids=["ana"])
+        await imports(client, classes=CLASSES, enrollments=ENROLLED, users=PEOPLE)
+        for users in ("cem kim max ana", "cem"):
+            await imports(client, Policy(source="music"), users=users, **music)
+        assert await rooms(client) == BEFORE | {"7c": "| cem", "club": "kim | ana"}
+
+
+async def test_a_second_export_that_comes_first_after_the_upgrade_spares_other_classes(imports):
+    music = {"classes": "7c,A", "enrollments": "e7,7c,cem,student", "users": "cem ben,inactive"}
+    async with cluster() as client:
+        old = ClassroomImport(classroom_id="4b", teacher_ids=["kim"], student_ids=["ben"])
+        old.enrollments.with_people = True
+        await client.classrooms.import_all([old])
+        await imports(client, Policy(source="music"), **music)
+        assert await rooms(client) == BEFORE | {"7c": "| cem", "4b": "kim | ben"}
+
+
+async def test_a_second_export_deletes_no_past_class_of_the_main_one(imports):
+    policy = Policy(delete_missing=True, source="music")
+    async with cluster() as client:
+        await imports(client, classes=CLASSES, enrollments=ENROLLED)
+        await imports(client, classes="5b,A", enrollments="e1,5b,kim,teacher")
+        for room in ("7c", "7d"):
+            await imports(client, policy, classes=f"{room},A", enrollments=f"e,{room},cem,student")
+        assert await rooms(client) == {"5b": "kim |", "6a": "|", "7d": "| cem"}
 
 
 async def test_only_its_own_row_brings_a_deleted_class_back(imports):
