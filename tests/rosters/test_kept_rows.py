@@ -65,6 +65,39 @@ async def test_a_student_is_exported_and_deleted_with_her_future_enrollments(tmp
         assert (await rooms(cell))[f"{prefix}5b"] == f"{prefix}4711 | {prefix}4712"
 
 
+async def test_the_rows_of_a_student_whom_users_csv_has_dropped_are_still_hers(tmp_path):
+    """Only that file tells her id. Her enrollments stay, since they come as deltas."""
+    without = {
+        "manifest.csv": NOTHING_NEW["manifest.csv"].replace("users,absent", "users,bulk"),
+        "users.csv": re.sub(".*p-ben.*\n", "", FILES["users.csv"]),
+    }
+    async with cluster() as client:
+        for name, files in (("a", FILES), ("b", without), ("c", NOTHING_NEW), ("d", without)):
+            plan = await run_import(client, "", read(tmp_path / name, files), Policy())
+            assert plan.problems == []
+        assert (await rooms(client))["5b"] == "4711 |"
+        data = await client.classrooms.export_student_data("4712")
+        assert "enrollments" in [each.file for each in data.imported_rows]
+        await client.classrooms.delete_student_data("4712")
+        assert b"p-ben" not in await stored(client)
+
+
+@pytest.mark.parametrize("mode", ["delta", "absent"])
+async def test_the_delta_in_which_a_deleted_student_leaves_brings_no_row_back(tmp_path, mode):
+    leaves = {
+        "manifest.csv": f"propertyName,value\nfile.enrollments,delta\nfile.users,{mode}\n",
+        "enrollments.csv": "sourcedId,classSourcedId,userSourcedId,role,endDate\n"
+        "e2,5b,p-ben,student,2026-01-31\n",
+    }
+    if mode == "delta":
+        leaves["users.csv"] = "sourcedId,status,identifier\np-ben,tobedeleted,4712\n"
+    async with cluster() as client:
+        await run_import(client, "", read(tmp_path / "a", FILES), Policy())
+        await client.classrooms.delete_student_data("4712")
+        plan = await run_import(client, "", read(tmp_path / "b", leaves), Policy())
+        assert (plan.problems, b"p-ben" in await stored(client)) == ([], False)
+
+
 async def test_a_delta_with_other_ids_than_the_kept_ones_is_refused(tmp_path):
     async with cluster() as client:
         await run_import(client, "", read(tmp_path / "a", FILES), Policy())
