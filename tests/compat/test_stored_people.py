@@ -31,7 +31,7 @@ def stored(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFact
     return Stored.unpack(request.param, "people.tar.xz", tmp_path_factory.mktemp("people"))
 
 
-def assert_deltas_continue_after_a_full_export(address: str, peer: Peer, run: int) -> None:
+def assert_imports_continue(address: str, peer: Peer, run: int, *, keeps_rows: bool) -> None:
     """Ana loses her last enrollment, and Ben one of two. Cem's moves to another class."""
     listed = ("ClassroomService/ListClassrooms", {})
     before = peer.ask(*listed)
@@ -45,8 +45,9 @@ def assert_deltas_continue_after_a_full_export(address: str, peer: Peer, run: in
     import_files(address, run, classes=FULL_EXPORT["classes"], enrollments=now)
     # No classroom has changed, so none has lost an answer or a personal link.
     assert peer.ask(*listed) == before
-    import_files(address, run, "--delta", enrollments=rows)
-    assert roster(peer, run) == {"5b": "kim | ben cem", "6a": "lee | eva"}
+    if keeps_rows:
+        import_files(address, run, "--delta", enrollments=rows)
+        assert roster(peer, run) == {"5b": "kim | ben cem", "6a": "lee | eva"}
 
 
 def assert_accounts_stay_apart(peer: Peer, run: int) -> None:
@@ -59,11 +60,10 @@ def assert_accounts_stay_apart(peer: Peer, run: int) -> None:
     assert [each["aggregate"]["accepted_total"] for each in counts] == [1, 2]
 
 
-def assert_people_continue(cluster: Cluster, *, imports: bool = True) -> None:
+def assert_people_continue(cluster: Cluster, *, keeps_rows: bool = True) -> None:
     with Peer(address := cluster.address("n1")) as peer:
         for run in RUNS:
-            if imports:
-                assert_deltas_continue_after_a_full_export(address, peer, run)
+            assert_imports_continue(address, peer, run, keeps_rows=keeps_rows)
             assert_accounts_stay_apart(peer, run)
             repeated = peer.ask(*enqueuing_evicted(run))
             assert repeated["task"]["state"] == "TASK_STATE_COMPLETED"
@@ -76,11 +76,11 @@ def assert_people_continue(cluster: Cluster, *, imports: bool = True) -> None:
                 assert (gone["removed_tasks"], gone["removed_schedules"]) == (count, count)
 
 
-def test_responses_are_unchanged_and_people_continue_at_the_floor(stored: Stored) -> None:
+def test_responses_are_unchanged_and_imports_continue_at_the_floor(stored: Stored) -> None:
     with UpgradedCluster(stored, environment=stored.held) as cluster:
         stored.assert_same_state(cluster)
         assert stored.changes(cluster, "n1") == []
-        assert_people_continue(cluster, imports=False)
+        assert_people_continue(cluster, keeps_rows=False)
 
 
 def test_imports_continue_at_the_level_of_today(stored: Stored) -> None:

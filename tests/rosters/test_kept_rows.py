@@ -7,7 +7,6 @@ import uuid
 import pytest
 
 from gaia_grpc.client import Client
-from gaia_grpc.errors import FailedPreconditionError
 from gaia_grpc.rosters import plan as planning
 from gaia_grpc.rosters.plan import Policy, Target, make_plan
 from gaia_grpc.rosters.reader import read_export
@@ -118,12 +117,18 @@ async def test_a_date_keeps_the_meaning_that_its_own_file_gave_it(tmp_path):
         assert (await rooms(client))["5b"] == "| ben cem"
 
 
-async def test_an_import_is_refused_until_all_peers_keep_rows(tmp_path, monkeypatch):
+async def test_until_all_peers_keep_rows_only_full_exports_are_imported(tmp_path, monkeypatch):
+    delta = {"manifest.csv": "propertyName,value\nfile.enrollments,delta\n"}
+    delta["enrollments.csv"] = FILES["enrollments.csv"]
+    async with cluster() as client:
+        await run_import(client, "", read(tmp_path / "a", FILES), Policy())
+        expected = await rooms(client)
     monkeypatch.setattr(fake_node, "FEATURE_LEVEL", KEPT_EXPORTS_LEVEL - 1)
     async with serve_peer(fake_node.FakeNode()) as peer, Client.connect([peer.address]) as client:
-        with pytest.raises(FailedPreconditionError, match="upgrade all peers"):
-            await run_import(client, "", read(tmp_path / "a", FILES), Policy())
-        assert await rooms(client) == {}
+        await run_import(client, "", read(tmp_path / "b", FILES), Policy())
+        assert await rooms(client) == expected != {}
+        plan = await run_import(client, "", read(tmp_path / "c", delta), Policy())
+        assert "import a full export first" in str(plan.problems)
 
 
 def large_export(students):
