@@ -12,7 +12,7 @@ CHOSEN_BY_USERS = {
     "classroom_id", "request_id", "school_id", "source_id", "student_id", "teacher_id",
     "timeline_id", "event_id", "question_id", "sender_id", "member_id", "reporter_id",
     "paced_question_id", "reveal_question_id", "unreveal_question_id", "close_student_id",
-    "reopen_student_id", "message_id", "account_id",
+    "reopen_student_id", "message_id", "account_id", "person_id",
 }  # fmt: skip
 
 
@@ -30,7 +30,9 @@ def test_each_id_that_a_cell_gives_out_names_the_cell() -> None:
     assert {name for name in names if name.endswith("_id")} - FIELDS - CHOSEN_BY_USERS == {
         "cluster_id",
         "cancel_id",  # a number, which like a token is valid only in its cell
+        "origin_task_id",  # a handler may enqueue in any cell
     }
+    assert {"child_ids", "last_used_child"} <= FIELDS
 
 
 @pytest.mark.slow

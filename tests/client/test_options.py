@@ -14,6 +14,7 @@ from unittest.mock import Mock
 import grpc
 import pytest
 from gaia.answer.v1 import answer_pb2
+from gaia.classroom.v1 import classroom_pb2
 from gaia.lock.v1 import lock_pb2
 from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
@@ -107,6 +108,7 @@ RENAMED = {
     "parent": "parent_task_id",
     "pause_for": "pause.duration",
     "progress_interval": "progress_interval_ms",
+    "raised_children": "raised.child_ids",
     "reopen_for": "reopen_student_id",
     "replace": "replace_student_ids",
     "reveal": "reveal_question_id",
@@ -125,6 +127,7 @@ SPECIAL = {
     "after_sequence": (7, {"after_sequence": 7, "from_now": None}),
     "changes": (PAIR, {"changes": [{"name": "a", "value": "b"}]}),
     "correct": (True, {"verdict": answer_pb2.VERDICT_CORRECT}),
+    "exports": ([classroom_pb2.KeptExport(source="a")], {"exports": [{"source": "a"}]}),
     "follow": (False, {"only_existing": True}),
     "headers": (PAIR, {"headers": [{"key": "a", "value": "b"}]}),
     "labels": (PAIR, {"labels": [{"key": "a", "value": "b"}]}),

@@ -45,8 +45,9 @@ class Essay(pydantic.BaseModel):
 
 def test_the_public_names_are_pinned():
     assert gaia_grpc.app.__all__ == [
-        *("After", "App", "Dialog", "FlowCheck", "FlowGroup", "Mailbox", "OpenWait", "Signal"),
-        *("Task", "TaskHandle", "TaskStatus", "Turn", "patched", "retrying", "sleep", "step"),
+        *("After", "App", "ChatView", "Dialog", "FlowCheck", "FlowGroup", "Mailbox", "OpenTurn"),
+        *("OpenWait", "Signal", "SignalWait", "Task", "TaskHandle", "TaskStatus", "Turn"),
+        *("patched", "retrying", "sleep", "step"),
     ]
 
 

@@ -23,7 +23,8 @@ FIELDS = frozenset(
         "task_id", "ahead_task_id", "depends_on", "session_id", "claimed_by", "alert_id",
         "intervention_id", "page_token", "next_page_token", "answer_id", "answer_ids",
         "removed_answer_ids", "set_id", "removed_set_ids", "last_task_id", "parent_task_id",
-        "after_task_id", "held_task_id", "reply_task_id", "message_task_id",
+        "after_task_id", "held_task_id", "reply_task_id", "message_task_id", "child_ids",
+        "last_used_child",
     }
 )  # fmt: skip
 """Fields of the contracts whose values mean something in one cell only."""
