@@ -34,6 +34,7 @@ IDENTIFIERS = """
     Schedule.time_zone RegisterSessionRequest.name Limit.name DeleteLimitRequest.name
     SetSchedulePausedRequest.name TriggerScheduleRequest.name DeleteScheduleRequest.name
     PutOwnClassRequest.add_names TypedName.name LmsRegistration IssueCredentialRequest.label
+    KeptExport KeptFile PackedRows child_ids
 """
 """Programs compare, parse or look up these, so a changed text would mean something else."""
 GRADED = """

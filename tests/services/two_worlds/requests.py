@@ -126,6 +126,11 @@ class Requests:
             message.message_id = draw.choice("ab") if message.mailbox else ""
         if message.DESCRIPTOR.name in ("SendSignalRequest", "AddWaitRequest") and message.mailbox:
             message.ClearField("signal")
+        if message.DESCRIPTOR.name == "ListTasksRequest" and message.signal:
+            if message.task_type and draw.random() < 0.5:
+                message.ClearField("parent_task_id")
+            else:
+                message.ClearField("signal")
         if message.DESCRIPTOR.name == "AddWaitRequest":
             message.ClearField("sleep" if message.mailbox else "close")
         if message.DESCRIPTOR.name == "CancelChildTasksRequest":

@@ -64,6 +64,8 @@ class Schools(World):
             await self.of(school, "PutOwnClass", name=f"{school}-choir", teacher_id="7")
             seats = [{"place": 0, "student_id": "17"}, {"place": 1, "student_id": own}]
             await self.do("PutSeats", classroom_id=room, seats=seats)
+            export = {"school_id": school, "classroom_ids": [room], "files": [{"name": "users"}]}
+            await self.of(school, "ImportClassrooms", exports=[export])
         for _ in range(2):  # the first lesson becomes history
             self.node.advance(660_000)
             for school in ("elm", "oak"):

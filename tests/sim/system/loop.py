@@ -58,6 +58,7 @@ class Loop(Process, asyncio.AbstractEventLoop):
         """Keeps the tasks of a killed process too: collecting one would run its `finally`."""
         self._ready, self._executors = [], {}
         self._woken = Condition()
+        self._task_factory = lambda loop, coro, **options: Task(coro, loop=loop, **options)
         Thread(self._serve, process=self, loop=self).start()
 
     def _serve(self):
@@ -106,8 +107,14 @@ class Loop(Process, asyncio.AbstractEventLoop):
     def create_future(self):
         return Future(loop=self)
 
+    def get_task_factory(self):
+        return self._task_factory
+
+    def set_task_factory(self, factory):
+        self._task_factory = factory
+
     def create_task(self, coro, **options):
-        task = Task(coro, loop=self, **options)
+        task = self._task_factory(self, coro, **options)
         self.tasks[task] = None
         task.add_done_callback(self.tasks.pop)
         return task
