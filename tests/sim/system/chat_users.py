@@ -17,7 +17,7 @@ from tests.sim.system.task_users import PREFIX
 from tests.sim.system.world import SCHOOLS, until, within
 
 PROGRESS = "chat makes progress"
-INBOX, LANGUAGE = Mailbox("inbox", str), Signal("language", str)
+INBOX, LANGUAGE = Mailbox("inbox", str), Signal("language", str, lasting=True)
 BYE = "bye"
 
 
