@@ -71,7 +71,9 @@ def test_an_import_stops_for_a_problem_and_a_classroom_is_deleted(gaia: Gaia, tm
     assert gaia(*asked, "--yes", "--force")[0] == 0
     assert "ana" not in gaia("classrooms", "show", "import-7c")[1]
     gaia("classrooms", "put", "import-old")
-    assert "import-old" in json.loads(gaia(*asked, "--delete-missing", "--json")[1])["deleted"]
+    for words, is_deleted in ((asked, False), (asked[:-2], True)):  # only the main export may
+        shown = json.loads(gaia(*words, "--delete-missing", "--json")[1])
+        assert ("import-old" in shown["deleted"]) == is_deleted
 
     assert gaia("classrooms", "delete", "import-7c")[0] == 2
     assert gaia("classrooms", "delete", "import-7c", "--yes")[1].startswith("deleted import-7c: ")

@@ -39,6 +39,7 @@ def init(tmp_path, monkeypatch):
         machine.settings = machine.record.settings
         with RecordingPeer() as peer:
             peer.responses["ListSchools"] = [ListSchoolsResponse(schools=listed)] * 2
+            peer.responses["GetStatus"] = [GetStatusResponse(feature_level=34)]
             peer.responses["GetKeptExports"] = [GetKeptExportsResponse(exports=kept)]
             school = first_class.read_school(export, "", force=choices.get("force", False))
             given = Choices(roster=export, **choices)
