@@ -43,7 +43,7 @@ class Call(NamedTuple):
 class RecordingPeer(grpc.GenericRpcHandler):
     """It runs in threads, so that it also serves a command that starts its own event loop."""
 
-    def __init__(self, credentials=None):
+    def __init__(self, credentials=None, port=0):
         self.calls = []
         self.responses = {}
         """By the name of the RPC: the messages of a stream, or the responses of the next calls.
@@ -53,9 +53,9 @@ class RecordingPeer(grpc.GenericRpcHandler):
         self._threads = ThreadPoolExecutor(8)
         self._server = grpc.server(self._threads, [self], options=[("grpc.so_reuseport", 0)])
         if credentials is None:
-            port = self._server.add_insecure_port("127.0.0.1:0")
+            port = self._server.add_insecure_port(f"127.0.0.1:{port}")
         else:
-            port = self._server.add_secure_port("127.0.0.1:0", credentials)
+            port = self._server.add_secure_port(f"127.0.0.1:{port}", credentials)
         self.address = f"127.0.0.1:{port}"
 
     def __enter__(self):

@@ -8,6 +8,7 @@ from contextlib import AsyncExitStack
 from itertools import count
 from pathlib import Path
 
+import grpc
 import httpx
 import pytest
 
@@ -15,6 +16,7 @@ from gaia_grpc.cli.connect import require_matching_tls
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import Client, Worker
 from gaia_grpc.testing import Cluster, InjuredCluster, free_ports, peer_environment
+from tests.client.recording_peer import RecordingPeer
 from tests.support.forked_commands import gaia_program
 from tests.support.patience import PATIENCE_S
 from tests.support.patient_clusters import NOBODY_IS_LOST
@@ -129,6 +131,19 @@ async def test_waiting_calls_do_not_fill_a_proxy(proxy, cluster3, tmp_path):
         for each in waits:
             each.cancel()
         await asyncio.wait(waits)
+
+
+async def test_the_errors_of_other_calls_take_no_peer_from_heartbeats_behind_nginx(tmp_path):
+    ports, service = free_ports(2), "/gaia.session.v1.SessionService"
+    async with (
+        running_proxy(NGINX, [f"127.0.0.1:{each}" for each in ports], tmp_path / "p") as address,
+        grpc.aio.insecure_channel(address) as channel,
+    ):
+        with pytest.raises(grpc.RpcError, match="502"):
+            await channel.unary_unary(f"{service}/GetSession")(b"", timeout=PATIENCE_S)
+        with RecordingPeer(port=ports[0]) as peer:
+            await channel.unary_unary(f"{service}/Heartbeat")(b"", timeout=PATIENCE_S)
+        assert [each.name for each in peer.calls] == ["Heartbeat"]
 
 
 @pytest.mark.parametrize("secure", [False, True])

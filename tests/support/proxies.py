@@ -34,8 +34,8 @@ def configure(name, addresses, folder, credentials, port):
     else:
         text = re.sub(r"(?m)^.*# secure$", "", text)
         text = re.sub(r"(?m)# (.*)# open$", r"\1", text)
-    peers = iter(addresses)
-    text = re.sub(r"(?m)^(.*)10\.0\.0\.1\d:50051(.*)$", lambda line: _server(line, peers), text)
+    peers = dict(enumerate(addresses, 1))
+    text = re.sub(r"(?m)^(.*)10\.0\.0\.1(\d):50051(.*)$", lambda line: _server(line, peers), text)
     text = _relocate(text, folder, port)
     if name == TRAEFIK:
         static = (DEPLOY / "traefik/traefik.yml").read_text()
@@ -57,7 +57,7 @@ def _relocate(text, folder, port):
 
 
 def _server(line, peers):
-    return f"{line[1]}{address}{line[2]}" if (address := next(peers, "")) else ""
+    return f"{line[1]}{address}{line[3]}" if (address := peers.get(int(line[2]))) else ""
 
 
 @asynccontextmanager
