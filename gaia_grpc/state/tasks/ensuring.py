@@ -19,7 +19,7 @@ OTHERS_RANK: Final = 4
 def rank_of_key(task: Task, principal: str, school_id: str) -> int | None:
     """Returns the place of a root's key in the order in which an enqueue looks for it.
 
-    The keys of other principals come last. None stands for a task of another school.
+    The keys of other principals come last. None means a task of another school.
     """
     holder, has_school, _ = (task.key[0] if task.key else "").partition("\n")
     holder = holder.rpartition(" ")[2]  # without the number that `_avoid_hidden_key` adds

@@ -1,4 +1,4 @@
-"""What a chat has yet to answer, and which flows wait for a signal."""
+"""Views of a chat's open turns, and of the flows that wait for a signal."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -51,7 +51,7 @@ class SignalWait[R, A]:
 
     @property
     def about(self) -> A | None:
-        """What it waits for; None without one, and for a reader. Raises `UndecodableError`."""
+        """The wait's value; None without one, and for a reader. Raises `UndecodableError`."""
         return self._signal._decode_about(self._about) if self._about else None
 
 
