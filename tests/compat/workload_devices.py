@@ -18,8 +18,8 @@ class Devices:
     def _ask(self, method, **request):
         return self._peer.ask(method, self._room | request)
 
-    def _take_name(self, student, **keys):
-        code = self._ask("JoinService/OpenJoin")["code"]["code"]
+    def _take_name(self, student, joining=None, **keys):
+        code = self._ask("JoinService/OpenJoin", **joining or {})["code"]["code"]
         self._ask("JoinService/TakeName", code=code, **student, **keys)
 
     def run(self):
@@ -72,7 +72,7 @@ class Devices:
     def return_with_remembered_device(self):
         """Lets the student who was away join; returns the texts that her device shows."""
         away = self._students[0]
-        self._take_name(away, hold_key=NEXT_KEY, earlier_key=HOLD_KEY)
+        self._take_name(away, {"stay": "STAY_WEEK"}, hold_key=NEXT_KEY, earlier_key=HOLD_KEY)
         request = {"hold_key": NEXT_KEY, "set_id": self._closed_set_id(), **away}
         [work] = self._ask("AnswerService/GetWork", **request)["sets"]
         return [each["text"] for question in work["questions"] for each in question["answers"]]

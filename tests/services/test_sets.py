@@ -187,13 +187,14 @@ async def test_a_student_goes_on_and_the_teacher_leads(client):
 
     async def join(key, earlier_key=""):
         await client.lessons.end("5b")
-        code = (await client.joining.open("5b")).code
+        code = (await client.joining.open("5b", week=bool(earlier_key))).code
         await client.joining.take(code, "5b", "ana", key, earlier_key=earlier_key)
         return [each for each in (await client.joining.get("5b")).members if each.waits]
 
     await join(KEY)
     await client.answers.submit("5b", "ana", "gaia", first, "1", hold_key=KEY)
     assert not await join(KEY * 2, KEY)
+    await client.joining.free("5b", ["ana"])
     assert await client.joining.confirm("5b", await join(KEY * 3)) == 1
     await client.sets.lead("5b", made.set_id, paced_question_id=first)
     for lead, key, reason in (

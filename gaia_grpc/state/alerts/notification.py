@@ -22,6 +22,7 @@ from gaia_grpc.state.alerts.record import MUTED, NO_PLACE, NO_PUSH, AlertRecord
 from gaia_grpc.state.alerts.store import AlertStore, Change
 from gaia_grpc.state.alerts.student_limits import StudentLimits
 from gaia_grpc.state.alerts.timeline_timers import TimelineTimers
+from gaia_grpc.state.base.commands import SNOOZED_LEVEL
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import Part
 from gaia_grpc.state.detector.patterns import ASKED_FOR_HELP
@@ -117,7 +118,7 @@ class AlertNotifier:
         alert = record.message()
         clock_ms = self._store.clock_ms(alert.timeline_id)
         again = alert.acknowledged_by == teacher_id and clock_ms < alert.muted_until_ms
-        if not again or alert.state != alert_pb2.ALERT_STATE_ACKNOWLEDGED:
+        if not again or alert.snoozed or alert.state != alert_pb2.ALERT_STATE_ACKNOWLEDGED:
             self.note_action(record, alert, teacher_id, alert_pb2.ALERT_CHANGE_ACKNOWLEDGED)
         return alert
 
@@ -134,6 +135,7 @@ class AlertNotifier:
             alert.state = alert_pb2.ALERT_STATE_ACKNOWLEDGED
             alert.acknowledged_by = teacher_id
             alert.muted_until_ms = until_ms
+        alert.snoozed = False
         self._store.emit(record, alert, change)
         if not record.is_open and now_ms - alert.resolved_at_ms > ON_THE_WAY_MS:
             return  # a note about the past
@@ -145,23 +147,23 @@ class AlertNotifier:
         """Mutes an alert for a time. If it is still open then, it is pushed again."""
         alert = record.message()
         alert.muted_until_ms = self._store.clock_ms(alert.timeline_id) + length_ms
-        self._store_mute(record, alert, pushes_again=True)
+        self._store_mute(record, alert, is_snooze=True)
         self._limits.keep_mute(alert, alert.muted_until_ms)
         self._mute_others(alert, alert.muted_until_ms, is_snooze=True)
         return alert
 
-    def _store_mute(
-        self, record: AlertRecord, alert: alert_pb2.Alert, *, pushes_again: bool
-    ) -> None:
-        wanted = (pushes_again and alert.pushed) or record.push_wait != NO_PUSH
+    def _store_mute(self, record: AlertRecord, alert: alert_pb2.Alert, *, is_snooze: bool) -> None:
+        alert.snoozed = is_snooze and self._context.feature_level >= SNOOZED_LEVEL
+        wanted = (is_snooze and alert.pushed) or record.push_wait != NO_PUSH
         push_wait = MUTED if wanted and not self._is_unlisted(alert) else NO_PUSH
         self._store.emit(record, alert, alert_pb2.ALERT_CHANGE_SNOOZED, push_wait=push_wait)
 
     def _mute_others(self, alert: alert_pb2.Alert, until_ms: int, *, is_snooze: bool) -> None:
         for record, other in self._limits.others(alert):
-            if abs(other.muted_until_ms - until_ms) > SAME_MUTE_MS:
+            is_other_kind = other.snoozed != alert.snoozed
+            if is_other_kind or abs(other.muted_until_ms - until_ms) > SAME_MUTE_MS:
                 other.muted_until_ms = until_ms
-                self._store_mute(record, other, pushes_again=is_snooze)
+                self._store_mute(record, other, is_snooze=is_snooze)
 
     def end_mute(self, alert: alert_pb2.Alert) -> None:
         """Ends a student's mute after one of her alerts was closed. Her open alerts keep it."""

@@ -58,7 +58,7 @@ class Devices:
         numbers = self._answers.in_sets(classroom_id, hold.student_id).numbers
         return hold.hides_text or bool(_fewest((0, *edges_of(hold)), numbers))
 
-    def remember(self, classroom_id: str, hold: HoldRecord) -> None:
+    def remember(self, classroom_id: str, hold: HoldRecord, *, is_own: bool) -> None:
         """Keeps the device of a hold that runs out. One without answers replaces no other."""
         numbers = self._answers.in_sets(classroom_id, hold.student_id).numbers
         if edges := _fewest((*edges_of(hold), self._answers.next_number), numbers):
@@ -67,15 +67,16 @@ class Devices:
                 student_id=hold.student_id,
                 key_sha256=hold.key_sha256,
                 edges=edges[-2 * MAX_SPANS :],
+                is_own=is_own,
             )
 
-    def pop(self, classroom_id: str, student_id: str, key_sha256: bytes) -> Edges:
-        """Forgets the student's device if it has this key; returns what it saw."""
+    def pop(self, classroom_id: str, student_id: str, key_sha256: bytes) -> DeviceRecord:
+        """Forgets and returns the student's device if it has this key; else an empty record."""
         known = self.of(classroom_id).get(student_id)
         if known is None or known.key_sha256 != key_sha256:
-            return ()
+            return DeviceRecord()
         self.forget(classroom_id, [student_id])
-        return tuple(known.edges)
+        return known
 
     def forget(self, classroom_id: str, student_ids: Iterable[str]) -> None:
         if room := self._rooms.get(classroom_id):

@@ -103,6 +103,18 @@ def test_a_shorter_snooze_replaces_the_mute_of_all_alerts():
     assert mutes(lesson, app="music") == [0]
 
 
+def test_all_alerts_of_a_student_say_whether_the_last_action_was_a_snooze():
+    lesson = two_apps()
+    answer(lesson, "xxx", app="math")
+    answer(lesson, "xxx")
+    for snoozes in (False, True, False, True):
+        action = (
+            ("snooze_alert", {"duration_ms": MUTE_MS}) if snoozes else ("acknowledge_alert", {})
+        )
+        act(lesson, action[0], *standing(lesson), **action[1])
+        assert [each.snoozed for each in lesson.alerts()] == [snoozes] * 2
+
+
 def test_actions_on_each_alert_in_turn_cause_no_further_events():
     lesson = two_apps()
     answer(lesson, "xxx", app="math")

@@ -85,9 +85,10 @@ class OwnClass(School):
         with self.caller("door"):
             return not self.query(get_hold={**self.student(name), "hold_key": key}).refusal.reason
 
-    def join(self, key, name="Ana", earlier=""):
-        """As `take`, with a new code."""
-        code = self.do(open_join={**self.room, "code": f"C{next(self._keys)}"}).join_code.code
+    def join(self, key, name="Ana", earlier="", *, own=False):
+        """As `take`, with a new code. `own` makes that one for the students' own devices."""
+        body = {"code": f"C{next(self._keys)}", "stay": "STAY_WEEK" if own else None}
+        code = self.do(open_join=self.room | body).join_code.code
         return self.take(name, key, code, earlier_key_sha256=digest(earlier) if earlier else b"")
 
     def leave(self, key, name="Ana"):

@@ -254,7 +254,7 @@ def test_unsent_text_needs_the_teachers_word_unless_the_device_is_remembered(roo
     if has_answers:
         room.hand_in("1")
     room.do(end_lesson=room.room)
-    room.do(open_join={**room.room, "code": "NEXT"})
+    room.do(open_join={**room.room, "code": "NEXT", "stay": "STAY_WEEK"})
     room.take(key="next", code="NEXT", earlier_key_sha256=digest("first"), has_unsent_text=True)
     assert room.work(key="next").waits == room.member().waits == (not has_answers)
     room.confirm(room.member())

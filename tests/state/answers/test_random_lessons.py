@@ -12,7 +12,7 @@ from tests.support.quick_run import few
 
 NAMES = ("Ana", "Ben")
 ACTIONS = {
-    "joins": 8, "answers": 8, "moves": 4, "bell": 2, "night": 1, "leaves": 1, "is_freed": 0.5,
+    "joins": 8, "answers": 8, "moves": 4, "bell": 2, "holiday": 1, "leaves": 1, "is_freed": 0.5,
     "is_confirmed": 1, "starts_again": 0.3, "is_led": 1.5, "closes": 1.5, "waits": 2,
 }  # fmt: skip
 
@@ -25,6 +25,8 @@ class Lessons(OwnClass):
         self.held, self.remembered = {}, {}
         """By name: the key of a device, and the texts that it sees."""
         self.written = {name: set() for name in NAMES}
+        self.own = set()
+        """The keys that were taken with a code for the students' own devices."""
         self.keys = {name: [""] for name in NAMES}
 
     def step(self):
@@ -34,11 +36,14 @@ class Lessons(OwnClass):
     def joins(self, name):
         if name not in self.held:
             key, earlier = f"key-{len(self.entries)}", self.draw.choice(self.keys[name][-2:])
-            assert not self.join(key, name, earlier)
+            self.own |= {key} if self.draw.random() < 0.3 else set()
+            assert not self.join(key, name, earlier, own=key in self.own)
             is_known = self.remembered.get(name, [None])[0] == earlier
-            self.held[name] = key, self.remembered.pop(name)[1] if is_known else set()
+            texts = self.remembered.pop(name)[1] if is_known else set()
+            goes_on = is_known and bool({key, earlier} & self.own)
+            self.held[name] = key, texts if goes_on else set()
             self.keys[name].append(key)
-            self.happened["goes on"] += is_known
+            self.happened["goes on" if goes_on else "is shared"] += is_known
 
     def answers(self, name):
         text = str(len(self.entries))
@@ -52,15 +57,15 @@ class Lessons(OwnClass):
 
     def bell(self, _):
         self.do(end_lesson=self.room)
-        self._run_out()
+        self._run_out([name for name, each in self.held.items() if each[0] not in self.own])
 
-    def night(self, _):
-        self.advance(4 * 3_600_000)
-        self._run_out()
+    def holiday(self, _):
+        self.advance(8 * 86_400_000)
+        self._run_out([*self.held])
 
-    def _run_out(self):
-        self.remembered |= {name: each for name, each in self.held.items() if each[1]}
-        self.held = {}
+    def _run_out(self, names):
+        ended = {name: self.held.pop(name) for name in names}
+        self.remembered |= {name: each for name, each in ended.items() if each[1]}
 
     def leaves(self, name):
         self.leave(self.held.pop(name, ["none"])[0], name)
@@ -113,6 +118,7 @@ def test_each_device_sees_its_own_and_snapshots_hold_it_all(seed):
         for name in lessons.held:
             lessons.check(name)
     assert lessons.happened["goes on"]
+    assert lessons.happened["is shared"]
     assert lessons.happened["waits"]
     assert check_frozen(lessons.entries, 20, lambda: lessons.draw.randrange(12))
     check_restored(lessons.entries, len(lessons.entries) // 2)

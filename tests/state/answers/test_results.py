@@ -280,7 +280,7 @@ def test_a_device_sees_the_results_of_only_its_own_deleted_answers():
     assert (hidden.questions[0].earlier_answers, hidden.HasField("score")) == (1, False)
     assert (hidden.questions[0].HasField("deleted"), room.member().waits) == (False, True)
     room.leave("other")
-    room.join("again", earlier="own")
+    room.join("again", earlier="own", own=True)
     shown = closed_set(room, "again")
     assert (shown.questions[0].deleted.outcome, score(shown)) == (RIGHT, (1, 3, 0))
     assert (shown.answers_expire_ms, shown.result_expires_ms) == (0, room.now_ms + 330 * DAY_MS)

@@ -79,7 +79,8 @@ def test_whatever_came_before_the_end_those_who_fail_after_it_are_listed(seed):
     if action in BEGINNINGS:
         assert old == ended
         [new] = new
-        assert (new.state, new.lone_work) == (LESSON_STATE_RUNNING, len(failing) == 1)
+        is_lone = len(failing) == 1 and action != "code"
+        assert (new.state, new.lone_work) == (LESSON_STATE_RUNNING, is_lone)
         assert sum(bool(each.alerts) for each in new.students) == len(failing)
     room.snapshot()
 

@@ -18,10 +18,20 @@ def test_three_students_make_a_lesson_or_half_of_a_small_class(size, needed):
     log, first_ms = with_roster(size), Lesson().now_ms
     for number in range(needed):
         assert not lessons(log)
-        assert not end(log)
         work(log, "correct", student=f"s{number}")
         log.advance(MINUTE)
     assert [(each.start_ms, each.totals.right) for each in lessons(log)] == [(first_ms, needed)]
+
+
+def test_an_end_makes_no_lesson_of_lone_work_and_keeps_it_out_of_the_next():
+    log = with_roster(25)
+    work(log, "correct", student="s9")
+    assert not end(log)
+    log.advance(MINUTE)
+    for number in range(3):
+        work(log, "correct", student=f"s{number}")
+    found = lessons(log, with_lone_work=True)
+    assert [(at.lone_work, at.totals.students) for at in found] == [(False, 3), (True, 1)]
 
 
 def test_homework_in_turns_is_no_lesson_and_a_visit_is_no_work():

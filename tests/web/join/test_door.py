@@ -164,7 +164,7 @@ async def test_only_her_own_last_pass_brings_her_answers_back(door, whose):
         await device.hand_in(room.set.question_ids[1], "4711")
         given[name] = device.headers["Authorization"].split()[1]
     door.node.advance(181 * MINUTE_MS)
-    code = (await door.client.joining.open(room.id)).code
+    code = (await door.client.joining.open(room.id, week=True)).code
     ben = await Device(door.http).join(code, "Ben", earlier=given.get(whose, "gaiap.\u00e9.x"))
     question = (await ben.work())["sets"][0]["questions"][1]
     assert ("answers" in question, question["attemptsLeft"]) == (whose == "Ben", 4)

@@ -226,11 +226,16 @@ async def test_without_a_network_no_text_and_no_try_is_lost(school):
         await expect(page.locator(".refusal")).to_contain_text("You can hand it in now")
 
 
-async def next_lesson(room, page, name, next_room=None):
+async def confirm_all(room):
+    members = (await room.client.joining.get(room.id)).members
+    assert await room.client.joining.confirm(room.id, [each for each in members if each.waits])
+
+
+async def next_lesson(room, page, name, next_room=None, **joining):
     await room.client.lessons.end(room.id)
     await page.get_by_role("button", name="Go on").wait_for()
     room = next_room or room
-    room.code = (await room.client.joining.open(room.id)).code
+    room.code = (await room.client.joining.open(room.id, **joining)).code
     await join_in(page, room.code, name)
 
 
@@ -242,7 +247,7 @@ async def test_her_own_device_goes_on_and_another_one_has_her_tries_until_the_ta
         await expect(page.locator(".outcome")).to_contain_text("Not yet")
         await page.get_by_role("textbox").fill("0.9")
         await room.until_places(Ben="at 1 writing 1")
-        await next_lesson(room, page, "Ben")
+        await next_lesson(room, page, "Ben", week=True)
         await expect(page.locator("section")).to_have_text(re.compile("Not yet.*54.*4 tries left"))
         await expect(page.get_by_role("textbox")).to_have_value("0.9")
         await page.get_by_label("Question 2").click()
@@ -257,8 +262,7 @@ async def test_her_own_device_goes_on_and_another_one_has_her_tries_until_the_ta
         await check_screen(page)
         await hand_in(page, "55")
         await expect(section).to_have_text(re.compile("55.*Ask your teacher.*3 tries left"))
-        members = (await school.client.joining.get(room.id)).members
-        await school.client.joining.confirm(room.id, [each for each in members if each.waits])
+        await confirm_all(room)
         await expect(section).not_to_contain_text("Ask your teacher")
 
 
@@ -290,7 +294,7 @@ async def test_marks_after_the_bell_arrive_and_are_new_until_she_has_seen_them(s
         await expect(page.locator(".earlier button")).to_have_text("Ice New 0/2")
         await check_screen(page)
         await school.client.sets.put(room.id, "Steam", [FREE], state=answer_pb2.SET_STATE_OPEN)
-        await next_lesson(room, page, "Ben")
+        await next_lesson(room, page, "Ben", week=True)
         await check_screen(page)
         await press(page, "See your mark: Ice")
         await expect(closed).to_have_text(re.compile("New.*Think of the density.*half a thought"))
@@ -311,8 +315,7 @@ async def test_a_code_for_homework_keeps_her_in_and_a_corrected_key_is_news(scho
         for week in (True, False):  # the code for a lesson must not shorten her stay
             code = (await school.client.joining.open(room.id, week=week)).code
             await press(page, "Other class")
-            await page.locator("#code").fill(code)
-            await page.keyboard.press("Enter")
+            await join_in(page, code, "Ben")
             await expect(page.locator("textarea")).to_have_value("half a thought")
         await school.client.lessons.end(room.id)
         assert await room.held() == ["Ben Okafor"]
@@ -436,8 +439,8 @@ async def test_a_name_that_the_first_version_of_the_page_stored_opens_with_its_t
         await page.reload()
         await expect(page.get_by_role("textbox")).to_have_value("half a thought")
         await press(page, "Other class")
-        await page.locator("#code").fill(room.code)
-        await page.keyboard.press("Enter")
+        await join_in(page, room.code, "Ben")
+        await confirm_all(room)
         await expect(page.get_by_label("Your answer")).to_have_value("half a thought")
 
 
@@ -524,6 +527,7 @@ async def test_one_child_keeps_her_work_in_each_class_until_she_signs_out(school
             await press(page, "Other class")
         await expect(page.locator(".seat small")).to_have_text(["Anna"])
         await join_in(page, lesson.code, "Anna Be.")
+        await confirm_all(lesson)
         await expect(page.get_by_role("textbox")).to_have_value("a thought of Anna Be.")
         await press(page, "Not Anna Be.?")
         await press(page, "Sign out")

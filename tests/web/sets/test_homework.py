@@ -253,6 +253,8 @@ async def test_a_longer_stay_survives_the_late_write_of_her_older_tab(school):
         [old] = await page.evaluate(read)
         code = (await school.client.joining.open(room.classroom_id, week=True)).code
         await page.goto(f"{school.web.origin}/join#{code}")
+        for button in ("Ana", "I am Ana"):
+            await press(page, button)
         await other.goto(f"{school.web.origin}/static/icon.svg")
         await eventually(has_the_week, "the device has the longer stay")
         write = "(seat) => localStorage['gaia.join.seats'] = JSON.stringify([seat])"

@@ -104,9 +104,9 @@ export class Entry {
 
   /**
    * @param {string} code
-   * @param {boolean} tellsOfEnd false for a code that this tab only remembers
+   * @param {boolean} isGiven false for a code that this tab only remembers
    */
-  async lookUp(code, tellsOfEnd) {
+  async lookUp(code, isGiven) {
     const before = inTab.get("scan");
     /** @type {import("./calls.js").Outcome<Offer>} */
     const { answer, reason } = await post("/join/names", { code });
@@ -115,13 +115,14 @@ export class Entry {
     inTab.set("scan", answer?.scan);
     if (!answer) {
       const text = before && reason === "NO_SUCH_CODE" ? words.codeEnded : sentence(reason);
-      return this.change({ offer: undefined, notice: tellsOfEnd ? text : this.notice });
+      return this.change({ offer: undefined, notice: isGiven ? text : this.notice });
     }
     const held = seatIn(answer.class);
     if (held && isHeld(held)) {
-      if (!held.isLink && !held.needsCode) return this.extend(held, answer.scan);
-      // A link lasts months, and may have been tried on a tablet of the school.
-      if (!this.offer) suspend(held);
+      // Another tab has signed her in.
+      if (!isGiven && !held.isLink && !held.needsCode) return this.arrive(held);
+      // Whoever gives a code may be the next child, and a link may have been tried on the school's tablet.
+      if (!this.offer && (held.isLink || !held.week)) suspend(held);
       const own = answer.names.find((each) => each.holder === holderOf(held.pass));
       // A name that is free has lost its hold.
       if (own && (held.isLink || !own.ticket)) own.seat = held;
@@ -135,18 +136,25 @@ export class Entry {
     this.change({ offer: answer });
   }
 
-  /** Goes on under the name that she has, for longer if the code allows. @param {Seat} held @param {string} code */
-  async extend(held, code) {
+  /**
+   * Goes on under the name that this device has. A device that may be shared takes it anew, so the
+   * cluster hides the earlier work. Her own does so only for a longer stay.
+   * @param {Seat} held
+   * @param {string} code
+   */
+  async takeAgain(held, code) {
+    this.change({ isBusy: true });
     /** @type {import("./calls.js").Outcome<Offer>} */
     const { answer, reason } = await post("/join/names", { code, earlier: held.pass });
-    // `begin` asks again. She must not leave with the shorter stay unawares.
-    if (reason === NO_ANSWER) return this.change({ notice: words.stillTrying });
+    if (this.isClosed) return;
+    if (!answer) return this.change({ isBusy: false, notice: sentence(reason) });
     const { name, child, title, classKey } = held;
     const names = { holder: holderOf(held.pass), name, child, title, classKey };
-    const gainMs = Date.now() + (answer?.expiresInS ?? 0) * 1000 - held.endMs;
-    if (answer?.extension && gainMs > MIN_EXTENSION_MS && !this.isClosed)
+    const gainMs = Date.now() + (answer.expiresInS ?? 0) * 1000 - held.endMs;
+    if (answer.extension && (!held.week || gainMs > MIN_EXTENSION_MS))
       await this.take({ ticket: answer.extension, key: newKey(), ...names });
-    if (!this.isClosed) this.arrive(held);
+    if (held.week && !this.isClosed) this.arrive(settle(held));
+    this.change({ isBusy: false });
   }
 
   async confirm() {
@@ -156,21 +164,9 @@ export class Entry {
     const { ticket, holder, child, seat } = picked;
     // A hold would replace her link, and end with the lesson.
     if (seat?.isLink) return this.arrive(settle(seat));
-    if (seat) {
-      this.change({ isBusy: true });
-      await this.extend(settle(seat), offer.scan);
-      return this.change({ isBusy: false });
-    }
-    if (!ticket) return;
-    await this.take({
-      ticket,
-      key: newKey(),
-      holder,
-      name,
-      child,
-      title: offer.title,
-      classKey: offer.class,
-    });
+    const names = { holder, name, child, title: offer.title, classKey: offer.class };
+    if (seat) await this.takeAgain(seat, offer.scan);
+    else if (ticket) await this.take({ ticket, key: newKey(), ...names });
     if (!this.isClosed) await this.lookUp(offer.scan, true);
   }
 

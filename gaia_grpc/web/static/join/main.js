@@ -49,6 +49,8 @@ let desk;
 let entry;
 /** @type {Seat | undefined} The seat whose desk is open. */
 let seated;
+/** @type {(() => string) | undefined} Says why the last student was signed out. */
+let farewell;
 
 function begin() {
   const hash = location.hash.slice(1);
@@ -120,7 +122,8 @@ function sit(seat, openedBy) {
   void followRename(seat);
   const end = () => {
     if (own.isClosed && !own.isLeaving) return;
-    const notice = own.isLeaving ? "" : signedOut(own, seat);
+    farewell = () => signedOut(own, seat);
+    const notice = own.isLeaving ? "" : farewell();
     void own.close(true);
     if (own.isLeaving) forget(seat);
     else retire(seat);
@@ -190,6 +193,8 @@ function showExample(ticket) {
 function followOtherTabs() {
   if (document.hidden && desk?.link.isBehind?.()) desk.wake();
   if (seated) repair(seated);
+  // A sign-out deletes her text only after the hold has ended.
+  if (farewell && entry?.notice.endsWith(words.textWaits)) entry.notice = farewell();
   if (!seated || seats().some((seat) => seat.pass === seated?.pass)) return draw();
   inTab.set("scan", undefined);
   if (seated.isLink) enter(words.linkSignedOut, undefined, words.openLink);

@@ -3,9 +3,9 @@
 // Only the typed text of a personal link stays, since siblings share devices. Nothing but that link opens it.
 //
 // The page keeps two classes unless the names show that these are two students. If the first is a
-// 7-day hold or a personal link with exactly the same name, it asks once. On a device that a
-// personal link signed in, a code always asks for the name. Signing out, or picking another name,
-// sends the pending answers, frees the names in all classes, and forgets the work.
+// 7-day hold or a personal link with exactly the same name, it asks once. A code always asks for the
+// name. Signing out, or picking another name, sends the pending answers, frees the names in all
+// classes, and forgets the work.
 
 import { onDevice } from "./device.js";
 import { Drafts } from "./drafts.js";

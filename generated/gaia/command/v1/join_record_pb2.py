@@ -26,7 +26,7 @@ from gaia.answer.v1 import answer_pb2 as gaia_dot_answer_dot_v1_dot_answer__pb2
 from gaia.join.v1 import join_pb2 as gaia_dot_join_dot_v1_dot_join__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!gaia/command/v1/join_record.proto\x12\x0fgaia.command.v1\x1a\x1bgaia/answer/v1/answer.proto\x1a\x17gaia/join/v1/join.proto\"P\n\x08OpenJoin\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12 \n\x04stay\x18\x02 \x01(\x0e\x32\x12.gaia.join.v1.Stay\x12\x0c\n\x04\x63ode\x18\x03 \x01(\t\"!\n\tCloseJoin\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\"I\n\tFreeNames\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bstudent_ids\x18\x02 \x03(\t\x12\x11\n\teverybody\x18\x03 \x01(\x08\"P\n\x0c\x43onfirmNames\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12*\n\x05names\x18\x02 \x03(\x0b\x32\x1b.gaia.join.v1.ConfirmedName\"P\n\nIssueLinks\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x1b\n\x13replace_student_ids\x18\x02 \x03(\t\x12\x0f\n\x07\x61\x64\x64ress\x18\x03 \x01(\t\"\x9c\x01\n\x0bPutOwnClass\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x12\n\nteacher_id\x18\x03 \x01(\t\x12\x11\n\tadd_names\x18\x04 \x03(\t\x12&\n\x05names\x18\x05 \x03(\x0b\x32\x17.gaia.join.v1.TypedName\x12\x1a\n\x12remove_student_ids\x18\x06 \x03(\t\"&\n\x0e\x44\x65leteOwnClass\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\"\x8b\x01\n\x08HeldName\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x12\n\nkey_sha256\x18\x03 \x01(\x0c\x12\x0c\n\x04\x63ode\x18\x04 \x01(\t\x12\x1a\n\x12\x65\x61rlier_key_sha256\x18\x05 \x01(\x0c\x12\x17\n\x0fhas_unsent_text\x18\x06 \x01(\x08\"p\n\nJoinRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12 \n\x04\x63ode\x18\x02 \x01(\x0b\x32\x12.gaia.join.v1.Code\x12*\n\x05holds\x18\x03 \x03(\x0b\x32\x1b.gaia.command.v1.HoldRecord\"\x97\x01\n\nHoldRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x12\n\nkey_sha256\x18\x02 \x01(\x0c\x12 \n\x04hold\x18\x03 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\x14\n\x0c\x66irst_answer\x18\x04 \x01(\x03\x12\x15\n\rearlier_edges\x18\x05 \x03(\x03\x12\x12\n\nhides_text\x18\x06 \x01(\x08\"\\\n\x0bNamesRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12&\n\x05names\x18\x02 \x03(\x0b\x32\x17.gaia.join.v1.TypedName\x12\x0f\n\x07used_ms\x18\x03 \x01(\x03\"\x1c\n\x0cOwnIdsRecord\x12\x0c\n\x04last\x18\x01 \x01(\x03\"U\n\rDevicesRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12.\n\x07\x64\x65vices\x18\x02 \x03(\x0b\x32\x1d.gaia.command.v1.DeviceRecord\"E\n\x0c\x44\x65viceRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x12\n\nkey_sha256\x18\x02 \x01(\x0c\x12\r\n\x05\x65\x64ges\x18\x03 \x03(\x03\"S\n\x0cReportPlaces\x12\x13\n\x0breporter_id\x18\x01 \x01(\t\x12.\n\x06places\x18\x02 \x03(\x0b\x32\x1e.gaia.command.v1.ReportedPlace\"I\n\rReportedPlace\x12$\n\x05place\x18\x01 \x01(\x0b\x32\x15.gaia.answer.v1.Place\x12\x12\n\nkey_sha256\x18\x02 \x01(\x0c\"!\n\tGetPlaces\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\"/\n\x06Places\x12%\n\x06places\x18\x01 \x03(\x0b\x32\x15.gaia.answer.v1.Place\".\n\x0eReporterRecord\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\"V\n\x0bPlaceRecord\x12$\n\x05place\x18\x01 \x01(\x0b\x32\x15.gaia.answer.v1.Place\x12\x10\n\x08reporter\x18\x02 \x01(\t\x12\x0f\n\x07\x62y_hold\x18\x03 \x01(\x08\"q\n\x0bLinksRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0f\n\x07used_ms\x18\x02 \x01(\x03\x12*\n\x05links\x18\x03 \x03(\x0b\x32\x1b.gaia.command.v1.LinkRecord\x12\x0f\n\x07\x61\x64\x64ress\x18\x04 \x01(\t\"D\n\nLinkRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0f\n\x07link_id\x18\x02 \x01(\t\x12\x11\n\tsign_outs\x18\x03 \x01(\x03\x42\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n!gaia/command/v1/join_record.proto\x12\x0fgaia.command.v1\x1a\x1bgaia/answer/v1/answer.proto\x1a\x17gaia/join/v1/join.proto\"P\n\x08OpenJoin\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12 \n\x04stay\x18\x02 \x01(\x0e\x32\x12.gaia.join.v1.Stay\x12\x0c\n\x04\x63ode\x18\x03 \x01(\t\"!\n\tCloseJoin\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\"I\n\tFreeNames\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x13\n\x0bstudent_ids\x18\x02 \x03(\t\x12\x11\n\teverybody\x18\x03 \x01(\x08\"P\n\x0c\x43onfirmNames\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12*\n\x05names\x18\x02 \x03(\x0b\x32\x1b.gaia.join.v1.ConfirmedName\"P\n\nIssueLinks\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x1b\n\x13replace_student_ids\x18\x02 \x03(\t\x12\x0f\n\x07\x61\x64\x64ress\x18\x03 \x01(\t\"\x9c\x01\n\x0bPutOwnClass\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x12\n\nteacher_id\x18\x03 \x01(\t\x12\x11\n\tadd_names\x18\x04 \x03(\t\x12&\n\x05names\x18\x05 \x03(\x0b\x32\x17.gaia.join.v1.TypedName\x12\x1a\n\x12remove_student_ids\x18\x06 \x03(\t\"&\n\x0e\x44\x65leteOwnClass\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\"\x8b\x01\n\x08HeldName\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x12\n\nstudent_id\x18\x02 \x01(\t\x12\x12\n\nkey_sha256\x18\x03 \x01(\x0c\x12\x0c\n\x04\x63ode\x18\x04 \x01(\t\x12\x1a\n\x12\x65\x61rlier_key_sha256\x18\x05 \x01(\x0c\x12\x17\n\x0fhas_unsent_text\x18\x06 \x01(\x08\"p\n\nJoinRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12 \n\x04\x63ode\x18\x02 \x01(\x0b\x32\x12.gaia.join.v1.Code\x12*\n\x05holds\x18\x03 \x03(\x0b\x32\x1b.gaia.command.v1.HoldRecord\"\x97\x01\n\nHoldRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x12\n\nkey_sha256\x18\x02 \x01(\x0c\x12 \n\x04hold\x18\x03 \x01(\x0b\x32\x12.gaia.join.v1.Hold\x12\x14\n\x0c\x66irst_answer\x18\x04 \x01(\x03\x12\x15\n\rearlier_edges\x18\x05 \x03(\x03\x12\x12\n\nhides_text\x18\x06 \x01(\x08\"\\\n\x0bNamesRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12&\n\x05names\x18\x02 \x03(\x0b\x32\x17.gaia.join.v1.TypedName\x12\x0f\n\x07used_ms\x18\x03 \x01(\x03\"\x1c\n\x0cOwnIdsRecord\x12\x0c\n\x04last\x18\x01 \x01(\x03\"U\n\rDevicesRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12.\n\x07\x64\x65vices\x18\x02 \x03(\x0b\x32\x1d.gaia.command.v1.DeviceRecord\"U\n\x0c\x44\x65viceRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x12\n\nkey_sha256\x18\x02 \x01(\x0c\x12\r\n\x05\x65\x64ges\x18\x03 \x03(\x03\x12\x0e\n\x06is_own\x18\x04 \x01(\x08\"S\n\x0cReportPlaces\x12\x13\n\x0breporter_id\x18\x01 \x01(\t\x12.\n\x06places\x18\x02 \x03(\x0b\x32\x1e.gaia.command.v1.ReportedPlace\"I\n\rReportedPlace\x12$\n\x05place\x18\x01 \x01(\x0b\x32\x15.gaia.answer.v1.Place\x12\x12\n\nkey_sha256\x18\x02 \x01(\x0c\"!\n\tGetPlaces\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\"/\n\x06Places\x12%\n\x06places\x18\x01 \x03(\x0b\x32\x15.gaia.answer.v1.Place\".\n\x0eReporterRecord\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x0e\n\x06\x65nd_ms\x18\x02 \x01(\x03\"V\n\x0bPlaceRecord\x12$\n\x05place\x18\x01 \x01(\x0b\x32\x15.gaia.answer.v1.Place\x12\x10\n\x08reporter\x18\x02 \x01(\t\x12\x0f\n\x07\x62y_hold\x18\x03 \x01(\x08\"q\n\x0bLinksRecord\x12\x14\n\x0c\x63lassroom_id\x18\x01 \x01(\t\x12\x0f\n\x07used_ms\x18\x02 \x01(\x03\x12*\n\x05links\x18\x03 \x03(\x0b\x32\x1b.gaia.command.v1.LinkRecord\x12\x0f\n\x07\x61\x64\x64ress\x18\x04 \x01(\t\"D\n\nLinkRecord\x12\x12\n\nstudent_id\x18\x01 \x01(\t\x12\x0f\n\x07link_id\x18\x02 \x01(\t\x12\x11\n\tsign_outs\x18\x03 \x01(\x03\x42\x1bZ\x19gaia/command/v1;commandv1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -61,21 +61,21 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_DEVICESRECORD']._serialized_start=1197
   _globals['_DEVICESRECORD']._serialized_end=1282
   _globals['_DEVICERECORD']._serialized_start=1284
-  _globals['_DEVICERECORD']._serialized_end=1353
-  _globals['_REPORTPLACES']._serialized_start=1355
-  _globals['_REPORTPLACES']._serialized_end=1438
-  _globals['_REPORTEDPLACE']._serialized_start=1440
-  _globals['_REPORTEDPLACE']._serialized_end=1513
-  _globals['_GETPLACES']._serialized_start=1515
-  _globals['_GETPLACES']._serialized_end=1548
-  _globals['_PLACES']._serialized_start=1550
-  _globals['_PLACES']._serialized_end=1597
-  _globals['_REPORTERRECORD']._serialized_start=1599
-  _globals['_REPORTERRECORD']._serialized_end=1645
-  _globals['_PLACERECORD']._serialized_start=1647
-  _globals['_PLACERECORD']._serialized_end=1733
-  _globals['_LINKSRECORD']._serialized_start=1735
-  _globals['_LINKSRECORD']._serialized_end=1848
-  _globals['_LINKRECORD']._serialized_start=1850
-  _globals['_LINKRECORD']._serialized_end=1918
+  _globals['_DEVICERECORD']._serialized_end=1369
+  _globals['_REPORTPLACES']._serialized_start=1371
+  _globals['_REPORTPLACES']._serialized_end=1454
+  _globals['_REPORTEDPLACE']._serialized_start=1456
+  _globals['_REPORTEDPLACE']._serialized_end=1529
+  _globals['_GETPLACES']._serialized_start=1531
+  _globals['_GETPLACES']._serialized_end=1564
+  _globals['_PLACES']._serialized_start=1566
+  _globals['_PLACES']._serialized_end=1613
+  _globals['_REPORTERRECORD']._serialized_start=1615
+  _globals['_REPORTERRECORD']._serialized_end=1661
+  _globals['_PLACERECORD']._serialized_start=1663
+  _globals['_PLACERECORD']._serialized_end=1749
+  _globals['_LINKSRECORD']._serialized_start=1751
+  _globals['_LINKSRECORD']._serialized_end=1864
+  _globals['_LINKRECORD']._serialized_start=1866
+  _globals['_LINKRECORD']._serialized_end=1934
 # @@protoc_insertion_point(module_scope)

@@ -447,10 +447,13 @@ class DeviceRecord(_message.Message):
     STUDENT_ID_FIELD_NUMBER: _builtins.int
     KEY_SHA256_FIELD_NUMBER: _builtins.int
     EDGES_FIELD_NUMBER: _builtins.int
+    IS_OWN_FIELD_NUMBER: _builtins.int
     student_id: _builtins.str
     """The student."""
     key_sha256: _builtins.bytes
     """SHA-256 of the secret of that hold."""
+    is_own: _builtins.bool
+    """Its hold was for 7 days, so a teacher has declared it the student's own. From feature level 34."""
     @_builtins.property
     def edges(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """Pairs of numbers: it saw the student's answers from the first to before the second."""
@@ -461,10 +464,11 @@ class DeviceRecord(_message.Message):
         student_id: _builtins.str = ...,
         key_sha256: _builtins.bytes = ...,
         edges: _abc.Iterable[_builtins.int] | None = ...,
+        is_own: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["edges", b"edges", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["edges", b"edges", "is_own", b"is_own", "key_sha256", b"key_sha256", "student_id", b"student_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -328,6 +328,15 @@ def homework():
     return log
 
 
+def own_device():
+    log = OwnClass()
+    log.join("phone", own=True)
+    log.hand_in("1")
+    log.wait(8 * DAY)
+    log.join("again", earlier="phone")
+    return log
+
+
 def lessons():
     log = Quiz(("alert.push_budget", "1"))
     log.do(put_classroom={"classroom_id": ROOM, "teacher_ids": ["kim"], "student_ids": list("abc")})
@@ -410,5 +419,6 @@ RARE_LOGS = (
     troubled_chat,
     woken_behind_a_backlog,
     deleted_student,
+    own_device,
     *(clocks, rosters, homework, lessons, listing, late_metrics, invitations),
 )

@@ -151,7 +151,7 @@ class Program:
         await self._post(f"{ANSWERS}SubmitAnswer", answerKey=secrets.token_hex(8), **answer)
 
     async def read_closed_set(self, last: list[Try], has_news: bool):
-        [closed] = self._work["closedSets"]
+        [closed] = (await self._post(f"{ANSWERS}GetWork", withClosed=True))["closedSets"]
         assert ("markedMs" in closed) == has_news
         [found] = (await self._post(f"{ANSWERS}GetWork", setId=closed["setId"]))["sets"]
         answers = [each["answers"][-1] for each in found["questions"] if "answers" in each]

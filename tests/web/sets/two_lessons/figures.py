@@ -108,7 +108,8 @@ async def check_projector(school, *, with_answers=True):
         await shows(page, ".wall header .soft", [crowd] * bool(ledger.at))
         if not with_answers or number == 4:
             continue
-        await press(page, "Show the answers")
+        if not await page.get_by_text("No more tries").count():  # otherwise they show already
+            await press(page, "Show the answers")
         counts = Counter(each.text if question.choices else each.mark for each in last)
         labels = question.choices or ["right", "wrong", *counts.keys() & {"to mark"}]
         bars = [f"{each}{counts[each]}" + " right" * (each == HIGHER) for each in labels]

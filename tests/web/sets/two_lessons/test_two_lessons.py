@@ -222,7 +222,6 @@ async def second_lesson(school):
 
     async def come_back(name):
         last = ledger.counted(name=name)
-        await devices[name].join(code, name)
         await devices[name].read_closed_set(last, any(each.text in EVENING for each in last))
 
     async def work(name):
@@ -231,8 +230,13 @@ async def second_lesson(school):
             await expect(devices[name].page.get_by_role("textbox")).to_have_value(DRAFTS[name])
         await school.work(name)
 
+    await each_of(with_own_device, lambda name: devices[name].join(code, name))
+    grid = await school.show("sets", school.set.set_id)
+    await expect(grid.locator(".confirm mark")).to_contain_text(f"{len(with_own_device)} students")
+    await press(grid, "Confirm all")
+    await expect(grid.locator(".confirm")).to_have_count(0)
     await each_of(with_own_device, come_back)
-    await press(await school.show("sets", school.set.set_id), "Open for students")
+    await press(grid, "Open for students")
     await shows(school.laptop.page, ".state > p b", ["Open"])
     devices["Lena"] = Chromium(school)
     await devices["Lena"].join(code, "Lena")
