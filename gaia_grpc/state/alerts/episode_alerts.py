@@ -55,7 +55,7 @@ LISTING_GROUPS: Final = (*ALL_GROUPS, ANSWERS_GROUP)
 """All but the requests for help."""
 OF_ONE_CLASSROOM: Final = (
     "acknowledged_by", "escalated_at_ms", "escalated_to", "interventions", "listed_at_ms",
-    "muted_until_ms", "pushed", "pushed_at_ms", "teacher_id",
+    "muted_until_ms", "pushed", "pushed_at_ms", "snoozed", "teacher_id",
 )  # fmt: skip
 """Fields that an alert loses with its classroom: they say what its teachers did."""
 

@@ -2,7 +2,7 @@
 
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.base.commands import MOVES_LEVEL
+from gaia_grpc.state.base.commands import MOVES_LEVEL, SNOOZED_LEVEL
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored
 
@@ -36,6 +36,15 @@ def test_the_alert_opens_in_the_new_classroom_and_closes_in_the_old_one() -> Non
     assert lesson.changes(classroom_id="6a") == ["OPENED"]
     for begin_at in range(1, len(lesson.entries)):
         check_restored(lesson.entries, begin_at)
+
+
+def test_a_snooze_stays_in_the_old_classroom() -> None:
+    lesson = two_rooms(SNOOZED_LEVEL)
+    lesson.do(snooze_alert={"alert_id": "alert-1", "teacher_id": "kim", "duration_ms": 300_000})
+    lesson.advance(1_000)
+    lesson.publish([("keypress", 1, lesson.now_ms)], classroom_id="6a")
+    (here,) = lesson.alerts(teacher_id="lee")
+    assert (here.muted_until_ms, here.snoozed) == (0, False)
 
 
 def test_the_episode_goes_on_and_ends_at_its_time() -> None:
