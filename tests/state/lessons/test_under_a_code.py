@@ -68,6 +68,21 @@ def test_an_own_device_begins_no_lesson_later(later):
     assert records(room)[-1] == ("lone", 1)
 
 
+@pytest.mark.parametrize("is_ended", [False, True])
+@pytest.mark.parametrize(("minutes", "then"), [(40, "lesson"), (90, "lone")])
+def test_a_code_for_a_week_at_the_bell_makes_no_lesson_of_the_afternoon(is_ended, minutes, then):
+    room = class_of_six()
+    join(room, NAMES[1:])
+    work(room, NAMES[1:])
+    room.wait(MINUTE_MS)
+    if is_ended:
+        room.do(end_lesson=room.room)
+    join(room, ["Ana"], own=True)
+    room.wait(minutes * MINUTE_MS)
+    work(room, ["Ana"])
+    assert records(room) == [("lesson", 5), (then, 1)]
+
+
 @pytest.mark.parametrize("seed", few(range(200), 10))
 def test_each_code_and_end_leave_one_lesson_with_exactly_its_work(seed):
     draw, room, expected = Random(seed), class_of_six(), []
