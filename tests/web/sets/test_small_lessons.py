@@ -21,6 +21,9 @@ pytestmark = [pytest.mark.e2e, pytest.mark.asyncio(loop_scope="module")]
 
 NAMES = ["Ana", "Ben", "Cem", "Dan", "Eva", "Finn"]
 NUMBER, TEXT = QUESTIONS[2:4]
+STORED_ANSWERS = (
+    "Object.entries(localStorage).filter(([at]) => at.startsWith('gaia.answer')).join()"
+)
 
 
 async def class_of_six(school, *questions):
@@ -110,6 +113,42 @@ async def test_a_shared_tablet_shows_the_last_childs_work_only_once_confirmed(sc
         else:
             await expect(page.get_by_role("textbox")).to_have_value("my secret")
         tablet.errors[:] = [each for each in tablet.errors if not REFUSALS.search(each)]
+
+
+@pytest.mark.parametrize("way", ["same lesson", "next lesson", "still no answer"])
+async def test_an_answer_that_waited_on_a_shared_tablet_is_neither_shown_nor_lost(school, way):
+    room, _ = await class_of_six(school, TEXT)
+    address = await code_address(school, room)
+    async with visit(school.browser, address, **PHONE) as tablet:
+        page, body = tablet.page, tablet.page.locator("body")
+        await pick(page, "Finn")
+        await page.route("**/SubmitAnswer", lambda route: route.abort())
+        await page.get_by_role("textbox").fill("my secret")
+        await press(page, "Hand in")
+        await expect(page.locator(".outcome")).to_contain_text("saved on this device")
+        await page.goto("about:blank")
+        if way != "still no answer":
+            await page.unroute("**/SubmitAnswer")
+        if way == "next lesson":
+            await school.client.lessons.end(room.classroom_id)
+            address = await code_address(school, room)
+        await scan(page, address)
+        await pick(page, "Finn")
+        await page.unroute("**/SubmitAnswer")
+        await page.reload()
+        await expect(page.get_by_role("textbox")).to_have_value("")
+        await expect(body).not_to_contain_text("my secret")
+        assert "my secret" not in await page.evaluate(STORED_ANSWERS)
+
+        members = (await school.client.joining.get(room.classroom_id)).members
+        await school.client.joining.confirm(room.classroom_id, [at for at in members if at.waits])
+        if way == "same lesson":
+            await expect(page.locator(".card")).to_contain_text("my secret")
+        else:
+            await expect(page.get_by_role("textbox")).to_have_value("my secret")
+        tablet.errors[:] = [
+            each for each in tablet.errors if not REFUSALS.search(each) and "ERR_FAILED" not in each
+        ]
 
 
 async def test_an_own_device_asks_for_the_name_and_goes_on_unconfirmed(school):

@@ -1,6 +1,7 @@
 // The code and the name, or a personal link.
 
-import { NO_ANSWER, pause, post } from "./calls.js";
+import { linkTo, NO_ANSWER, pause, post } from "./calls.js";
+import { sendAndForget } from "./desk.js";
 import { inTab } from "./device.js";
 import { hasUnsentText, holderOf, isHeld, seatIn, seats, settle, suspend } from "./seats.js";
 import { draw, html, language, onInput, onSubmit, sentence, withName, words } from "./view.js";
@@ -175,9 +176,12 @@ export class Entry {
     const { ticket, key, holder, ...names } = taking;
     const last = seatIn(names.classKey);
     const earlier = last?.pass;
-    const unsent = holderOf(earlier ?? "") === holder && hasUnsentText(last) ? "yes" : "";
+    const isSameName = holderOf(earlier ?? "") === holder;
+    const unsent = isSameName && hasUnsentText(last) ? "yes" : "";
     inTab.set("taking", taking);
     this.change({ isBusy: true, notice: "" });
+    // The new hold would hand in what waits, and so show it. An unsent answer stays as a draft.
+    if (last && isSameName && !last.week) await sendAndForget(linkTo(last.pass));
     while (!this.isClosed) {
       /** @type {import("./calls.js").Outcome<{ pass: string, expiresInS: number, week: boolean }>} */
       const { answer, reason, isPassing } = await post("/join/take", {

@@ -18,8 +18,8 @@
 //   words/       a language a file
 
 import { start } from "../start.js";
-import { linkTo, pause } from "./calls.js";
-import { Desk, LEAVE_MS } from "./desk.js";
+import { linkTo } from "./calls.js";
+import { Desk, sendAndForget } from "./desk.js";
 import { inMemory, inTab, onDevice } from "./device.js";
 import { DoubtScreen, Entry, EntryScreen } from "./entry.js";
 import { exampleLink } from "./example.js";
@@ -105,10 +105,9 @@ function arrive(seat, openedBy = "code") {
 function seeOff() {
   leaving.keys().forEach(async (holder) => {
     if (!leaving.get(holder)) return;
-    const { app, leave } = linkTo(leaving.get(holder));
-    await pause(0); // the SDK finds its stored answers
-    await app.close({ forget: true, timeoutMs: LEAVE_MS });
-    if (!(await leave()).isPassing) leaving.set(holder, undefined);
+    const link = linkTo(leaving.get(holder));
+    await sendAndForget(link);
+    if (!(await link.leave()).isPassing) leaving.set(holder, undefined);
   });
 }
 
