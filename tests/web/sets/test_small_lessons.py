@@ -151,6 +151,19 @@ async def test_an_answer_that_waited_on_a_shared_tablet_is_neither_shown_nor_los
         ]
 
 
+async def test_the_code_of_another_class_closes_the_last_childs_page(school):
+    (first, _), (second, _) = [await class_of_six(school, TEXT) for _ in range(2)]
+    async with visit(school.browser, await code_address(school, first), **PHONE) as tablet:
+        await pick(page := tablet.page, "Finn")
+        await scan(page, await code_address(school, second))
+        await expect(page.get_by_role("heading")).to_have_text("Who are you?")
+        await page.locator("header .bare").click()
+        await page.locator("#code").wait_for()
+        assert await page.locator(".seat").count() == 0
+        await page.reload()
+        await page.locator("#code").wait_for()
+
+
 async def test_an_own_device_asks_for_the_name_and_goes_on_unconfirmed(school):
     room, _ = await class_of_six(school, TEXT)
     async with visit(school.browser, await code_address(school, room, week=True), **PHONE) as own:

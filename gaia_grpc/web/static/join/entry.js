@@ -118,12 +118,14 @@ export class Entry {
       const text = before && reason === "NO_SUCH_CODE" ? words.codeEnded : sentence(reason);
       return this.change({ offer: undefined, notice: isGiven ? text : this.notice });
     }
+    // Whoever gives a code may be the next child, also of another class.
+    if (isGiven && !this.offer) for (const each of seats()) if (!each.week) suspend(each);
     const held = seatIn(answer.class);
     if (held && isHeld(held)) {
       // Another tab has signed her in.
       if (!isGiven && !held.isLink && !held.needsCode) return this.arrive(held);
-      // Whoever gives a code may be the next child, and a link may have been tried on the school's tablet.
-      if (!this.offer && (held.isLink || !held.week)) suspend(held);
+      // A link lasts months, and may have been tried on a tablet of the school.
+      if (!this.offer && held.isLink) suspend(held);
       const own = answer.names.find((each) => each.holder === holderOf(held.pass));
       // A name that is free has lost its hold.
       if (own && (held.isLink || !own.ticket)) own.seat = held;
