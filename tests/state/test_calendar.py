@@ -39,6 +39,11 @@ def works(school, token):
         return school.query(get_settings={}).refusal.reason or True
 
 
+def is_read_as_expired(school, name):
+    found = school.query(get_principal={"principal_id": name}).get_principal.principal
+    return found.credentials[0].expired
+
+
 def with_substitute(level=CALENDAR_LEVEL, lifetime_ms=12 * HOUR):
     """Returns a school with a token that ends, and with history of ana."""
     school = with_class(level)
@@ -163,7 +168,9 @@ def test_tokens_and_invitations_end_by_the_calendar():
     off_for(school, 11 * HOUR)
     assert works(school, "sub") is True
     assert school.find("join").invitation
+    assert not is_read_as_expired(school, "sub")
     off_for(school, HOUR)
+    assert is_read_as_expired(school, "sub")
     assert works(school, "sub") == "CREDENTIAL_EXPIRED"
     assert not school.find("join").invitation
     assert works(school, "kim") is True
@@ -258,6 +265,7 @@ def test_a_very_long_skip_waits_for_an_operator_and_tokens_are_refused_meanwhile
     off_for(school, 200 * DAY)
     assert school.machine.elapsed_ms == START_MS
     assert (works(school, "sub"), clock_alerts(school)) == ("CREDENTIAL_EXPIRED", ["behind"])
+    assert is_read_as_expired(school, "sub")
     ending = {"principal_id": "sub", "token_sha256": digest("new"), "lifetime_ms": HOUR}
     assert school.refuse(issue_credential=ending).reason == "FAILED_PRECONDITION"
     change(school, "clock.max_skip", "201d")

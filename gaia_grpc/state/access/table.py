@@ -327,18 +327,15 @@ class AccessTable:
     # --- queries
 
     def get(self, body: access_pb2.GetPrincipalRequest, now_ms: int) -> query_pb2.QueryResult:
-        del now_ms
         self._check_secure()
-        answer = access_pb2.GetPrincipalResponse(
-            principal=self._existing(body.principal_id).message()
-        )
+        known = self._existing(body.principal_id)
+        answer = access_pb2.GetPrincipalResponse(principal=self._as_read(known, now_ms))
         return query_pb2.QueryResult(get_principal=answer)
 
     def list_page(
         self, body: access_pb2.ListPrincipalsRequest, now_ms: int
     ) -> query_pb2.QueryResult:
         """Returns one page, sorted by id."""
-        del now_ms
         self._check_secure()
         size = page_tokens.page_size(body.page_size)
         start = bisect_right(self._ids, page_tokens.decode(body, body.page_token))
@@ -351,8 +348,15 @@ class AccessTable:
                 last = answer.principals[-1].principal_id
                 answer.next_page_token = page_tokens.encode(body, last)
                 break
-            answer.principals.append(known.message())
+            answer.principals.append(self._as_read(known, now_ms))
         return query_pb2.QueryResult(list_principals=answer)
+
+    def _as_read(self, known: Principal, now_ms: int) -> access_pb2.Principal:
+        """Returns a principal with the fields that only reads set."""
+        message = known.message()
+        for shown, credential in zip(message.credentials, known.credentials, strict=True):
+            shown.expired = not credential.alive(now_ms + self._context.calendar.token_lag_ms)
+        return message
 
     def find_credential(
         self, body: query_pb2.FindCredentialQuery, now_ms: int
