@@ -139,9 +139,14 @@ async def _requeue(client: Client, visitor: Visitor, request: Request) -> dict[s
     if task_id := request.text("task_id"):
         answer = await client.tasks.requeue(task_id, request_id=request.text("request_id"))
         return {"task": plain(answer.task)}
-    task_type = request.text("task_type", required=True)
-    error = request.text("error", longest=MAX_TEXT)
-    return await requeue_group(client, task_type, request.text("cause"), error)
+    return await requeue_group(
+        client,
+        request.text("task_type", required=True),
+        request.text("cause"),
+        request.text("error", longest=MAX_TEXT),
+        request_id=request.text("request_id"),
+        last_failed_ms=request.time_ms("last_failed_ms"),
+    )
 
 
 async def _cancel(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:

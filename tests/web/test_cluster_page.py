@@ -622,8 +622,8 @@ async def test_a_refused_retry_and_a_refused_search_show_their_reasons(site: Sit
         search = page.get_by_role("search").locator("input")
         await search.fill("k" * 5_000)
         await search.press("Enter")
-        await expect(search).to_have_js_property(
-            "validationMessage", "idempotency_key must be a text of at most 4,096 characters"
+        await expect(page.get_by_role("alert")).to_contain_text(
+            ["idempotency_key must be a text of at most 4,096 characters"]
         )
 
 

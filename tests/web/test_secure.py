@@ -166,6 +166,33 @@ async def test_a_reader_is_refused_a_classroom(pages):
         assert answer["code"] == "PERMISSION_DENIED"
 
 
+async def test_each_topic_tells_a_role_what_it_may_not_see(pages):
+    """The operator comes first, so that a feed with her rights is running for the others."""
+    await add(pages.peer, "teacher-lee-token", role=access_pb2.ROLE_TEACHER, teacher_id="lee")
+    request = task_pb2.EnqueueTaskRequest(task_type="essay", student_id="ana")
+    task_id = (await pages.peer.tasks.EnqueueTask(request, **as_("pat"))).task_id
+    fields = {"classroom_id": "5b", "student_id": "ana", "task_id": task_id}
+    fields["address"] = "https://gaia.school.example"
+    of_classes = {"alerts", "projector", *sockets.TEACHER_FEEDS}
+    of_cluster = set(sockets.TOPICS) - of_classes
+    refusals = {
+        "operator-pat-token": set(),
+        "reader-rae-long-token": {"tasks", *of_classes},
+        "teacher-kim-token": of_cluster,
+        "teacher-lee-token": {"answers", "set", "projector", *of_cluster},
+    }
+    for token, refused in refusals.items():
+        found = {}
+        for topic in sockets.TOPICS:
+            async with pages.visit(token) as socket:
+                found[topic] = await subscribed(socket, topic, **fields)
+        assert {topic for topic, each in found.items() if "code" in each} == refused, token
+        is_hidden = token in ("reader-rae-long-token", "teacher-lee-token")
+        assert ("'ana'" not in str(found)) == is_hidden, token
+    # The cluster hides a class from another teacher. Without it, her pages say that it is not hers.
+    assert [found[topic]["classroom"] for topic in ("classroom", "lesson", "term")] == [None] * 3
+
+
 async def test_a_reader_is_refused_a_requeue_of_many_tasks(pages):
     async with pages.visit("reader-rae-long-token") as socket:
         await socket.send(type="act", id="a", do="requeue", task_type="grade", error="timeout")

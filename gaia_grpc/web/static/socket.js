@@ -59,7 +59,7 @@ export class GaiaSocket {
   }
 
   // Resolves with the `done` message. Rejects with the `error` message if the cluster refuses. While
-  // nobody answers, the action waits: its request_id makes a repeat safe.
+  // nobody answers, the action waits: its request_id makes a repeat safe. The message then has `isRepeat`.
   act(request) {
     const id = `a${++this.lastId}`;
     return new Promise((resolve, reject) => {
@@ -163,7 +163,7 @@ export class GaiaSocket {
       return;
     }
     this.actions.delete(message.id);
-    if (message.type === "done") action.resolve(action.csv ? { ...message, csv: action.csv } : message);
+    if (message.type === "done") action.resolve({ ...message, ...(action.csv && { csv: action.csv }), ...(action.isRepeat && { isRepeat: true }) });
     else action.reject(message);
   }
 
@@ -182,6 +182,7 @@ export class GaiaSocket {
       return;
     }
     action.csv = ""; // all parts come again
+    action.isRepeat = action.sentAt > 0;
     action.sentAt ||= Date.now();
     this.#send(action.request);
   }

@@ -45,16 +45,13 @@ class AlertSubscription:
         self._pulse = pulse
         self._send = send
         self._silence_s = silence_s
-        operational = request.text("kind") == "operational"
-        self._filter: dict[str, Any] = {
-            "classroom_id": request.text("classroom_id"),
-            "student_id": request.text("student_id"),
-            "teacher_id": request.text("teacher_id"),
-            "timeline_id": request.text("timeline_id"),
-            "kind": alert_pb2.ALERT_KIND_OPERATIONAL
-            if operational
-            else alert_pb2.ALERT_KIND_UNSPECIFIED,
-        }
+        fields = ("classroom_id", "student_id", "teacher_id", "timeline_id")
+        self._filter: dict[str, Any] = {name: request.text(name) for name in fields}
+        if request.text("kind") == "operational":
+            self._filter["kind"] = alert_pb2.ALERT_KIND_OPERATIONAL
+        elif any(self._filter.values()):
+            # Without the kind, a reader would get an empty list instead of a refusal.
+            self._filter["kind"] = alert_pb2.ALERT_KIND_STUDENT
         self._after = parse_cursor(request.text("after"))
 
     async def run(self) -> None:

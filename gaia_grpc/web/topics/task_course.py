@@ -12,6 +12,7 @@ from typing import Any
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.task_parts import MESSAGE_SUFFIX, WAIT_TYPE, parse_wait
+from gaia_grpc.web.json_form import plain
 
 MOST_ROWS = 200
 MAX_NAME_CHARACTERS = 256
@@ -31,7 +32,27 @@ STATE_ORDER = (
     task_pb2.TASK_STATE_COMPLETED,
 )
 """A group has the first of these states that one of its children has."""
-_CHILD_OF_MAP = re.compile(r"/[0-9]{1,5}/[^/]*+\Z")
+_CHILD_OF_MAP = re.compile(r"/([0-9]{1,5})/[^/]*+\Z")
+_REPLY = re.compile(r"([^/]++)/[0-9]{1,20}/reply(?::after-[0-9]{1,20})?")
+
+
+def part_of(child: task_pb2.Task) -> dict[str, Any]:
+    """Returns the `kind` and `name` of a child as its flow has them, and its `index` in a map."""
+    key = child.idempotency_key
+    if child.task_type == WAIT_TYPE:
+        kind, name = parse_wait(key)
+        return {"kind": "message" if key.endswith(MESSAGE_SUFFIX) else kind, "name": name}
+    if (place := _CHILD_OF_MAP.search(key)) is None:
+        return {"kind": "children", "name": key}
+    name = key[: place.start()]
+    if reply := _REPLY.fullmatch(name):
+        return {"kind": "reply", "name": reply[1]}
+    return {"kind": "children", "name": name, "index": int(place[1])}
+
+
+def listed(task: task_pb2.Task) -> dict[str, Any]:
+    """Returns a task's JSON form, in which a child has its `part`."""
+    return plain(task) | ({"part": part_of(task)} if task.parent_task_id else {})
 
 
 @dataclass(slots=True)
@@ -45,6 +66,7 @@ class Group:
     count: int = 0
     failed: int = 0
     open: int = 0
+    held: int = 0
 
     def add(self, child: task_pb2.Task) -> None:
         if STATE_ORDER.index(child.state) < STATE_ORDER.index(self.shown.state):
@@ -53,19 +75,17 @@ class Group:
         self.count += 1
         self.failed += child.state == task_pb2.TASK_STATE_FAILED
         self.open += child.state not in FINISHED
+        self.held += bool(child.hold_reason)
 
-    def row(self, name: str) -> dict[str, Any]:
-        kind = "children"
-        if self.shown.task_type == WAIT_TYPE:
-            is_message = name.endswith(MESSAGE_SUFFIX)
-            kind, name = parse_wait(name)
-            kind = "message" if is_message else kind
+    def row(self) -> dict[str, Any]:
+        part = part_of(self.shown)
         return {
-            **_row(kind, name, self.shown.state),
+            **_row(part["kind"], part["name"], self.shown.state),
             "task_id": self.shown.task_id,
             "count": self.count,
             "failed": self.failed,
             "open": self.open,
+            "held": self.held,
             "begin_ms": self.begin_ms,
             "end_ms": 0 if self.open else self.end_ms,
         }
@@ -91,11 +111,10 @@ def course_of(entries: Iterable[dict[str, Any]], groups: dict[str, Group]) -> di
         event = str(entry.get("event", "value"))
         name = str(entry.get("name", "")) if "event" in entry else entry["step"]
         if event in ("map", "cancelled") and newest.get(name) in left:
-            rows.append(left.pop(newest[name]).row(newest[name]))
+            rows.append(left.pop(newest[name]).row())
         elif event in STEP_STATES:
             rows.append(_row("step", name, STEP_STATES[event]))
-    later = sorted(left.items(), key=lambda item: _place_of(item[1]))
-    rows += [group.row(name) for name, group in later]
+    rows += [group.row() for group in sorted(left.values(), key=_place_of)]
     return {"rows": rows[-MOST_ROWS:], "earlier": max(len(rows) - MOST_ROWS, 0)}
 
 

@@ -23,7 +23,7 @@ const without = (key) => actions.value.filter((each) => each.key !== key);
  * Resolves with the response; with null if the action is refused, or is under way already.
  * @param {import("../socket.js").GaiaSocket} socket
  * @param {string} label
- * @param {Record<string, string>} request
+ * @param {Record<string, string | number>} request
  */
 export async function act(socket, label, request) {
   const key = JSON.stringify(request);

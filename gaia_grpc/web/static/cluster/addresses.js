@@ -1,4 +1,4 @@
-// The addresses of one task, and of the tasks that a filter finds.
+// The addresses of one task, of the tasks that a filter finds, and of a search.
 import { cell, inCell } from "../cell.js";
 
 // `before` and `after` are ids: the page has the tasks that are next older, or next newer.
@@ -11,6 +11,8 @@ export function tasksAddress({ state = "", ...others }) {
   const given = Object.entries({ ...others, cell }).filter(([, value]) => value);
   return `/cluster/tasks?${new URLSearchParams([["state", state], ...given])}`;
 }
+
+export const searchAddress = (text) => `/cluster/search?${new URLSearchParams({ text, ...(cell && { cell }) })}`;
 
 export function filterIn(search) {
   const given = new URLSearchParams(search);

@@ -6,13 +6,14 @@ import { momentOf, stateOf } from "./data.js";
 
 /**
  * @typedef {object} Row A step has only the first three fields.
- * @property {"step" | "sleep" | "signal" | "children"} kind
+ * @property {"step" | "sleep" | "signal" | "mailbox" | "message" | "reply" | "children"} kind
  * @property {string} name
  * @property {string} state
  * @property {string} [task_id]
  * @property {number} count
  * @property {number} failed
  * @property {number} open
+ * @property {number} held
  * @property {number} begin_ms
  * @property {number} end_ms
  */
@@ -42,7 +43,7 @@ export function Course({ taskId, course: { rows, earlier } }) {
         (row) => html`<tr>
         <th class="text whole"><span>${row.task_id ? html`<a href=${addressOf(row)}>${row.name}</a>` : row.name}</span></th>
         <td>${words.kinds[row.kind](row.count)}</td>
-        <td class=${row.failed || stateOf(row) === "failed" ? "bad" : null}>${outcomeOf(row)}</td>
+        <td class=${row.failed || row.held || stateOf(row) === "failed" ? "bad" : null}>${outcomeOf(row)}</td>
         ${
           hasTimes &&
           html`<td class="few"><time>${row.begin_ms && momentOf(new Date(row.begin_ms).toISOString())}</time></td>
@@ -56,11 +57,13 @@ export function Course({ taskId, course: { rows, earlier } }) {
 
 /** @param {Row} row */
 function outcomeOf(row) {
-  const { kind, count, open, failed } = row;
-  if (kind !== "children" && open) return words.waiting;
+  const { kind, count, open, failed, held } = row;
+  if (count === 1 && held) return words.held;
+  if (!["children", "reply"].includes(kind) && open) return words.waiting;
   if (!(count > 1 && (open || failed))) return words.states[stateOf(row)];
   return [
     open && words.childCounts({ childCount: count, openChildCount: open }),
+    held && words.heldOf(held),
     failed && words.failedOf(failed, count),
   ]
     .filter(Boolean)

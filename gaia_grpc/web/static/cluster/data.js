@@ -1,14 +1,15 @@
 // What the operator page knows: the socket's records.
 import { signal } from "@preact/signals";
 import { merge } from "../socket.js";
-import { calendarDayOf, dateOf, exactTimeOf } from "../words.js";
+import { calendarDayOf, cluster as words, dateOf, exactTimeOf } from "../words.js";
 
 const HOUR_MS = 3600000;
 export const APART_MS = 60000; // log time and wall time differ after an outage
 
-export const cluster = signal(null); // { peers, queue, hour, events }; null until it is known
+export const cluster = signal(/** @type {any} */ (null)); // { peers, queue, hour, events }; null until it is known, and so is `queue`
 export const refusal = signal(null); // the error that came in the place of `cluster`
-export const sessions = signal(null); // id -> session; null until they are known
+export const refusals = signal(/** @type {Record<string, string | undefined>} */ ({})); // topic -> the error that ended it, for the other topics
+export const sessions = signal(/** @type {Map<string, any> | null} */ (null)); // id -> session; null until they are known
 export const arrivals = signal({ apps: new Map(), sinceMs: 0 }); // name -> what the app sent to the doors
 export const metering = signal({ limits: new Map(), budgets: new Map(), isKnown: false }); // by name, by account
 export const waitReasons = signal({}); // task type -> why none of its tasks runs
@@ -22,7 +23,12 @@ export const wallOf = (timestamp) => Date.parse(timestamp) + (Math.abs(aheadMs) 
 // Follows peers, queue, sessions, limits and apps. Returns a function that ends it.
 export function followCluster(socket) {
   // An error is no empty list.
-  const follow = (topic, take) => socket.subscribe({ topic }, (message) => message.type !== "error" && take(message));
+  const follow = (topic, take) =>
+    socket.subscribe({ topic }, (message) => {
+      const error = message.type === "error" ? message.message : undefined;
+      if (error !== refusals.value[topic]) refusals.value = { ...refusals.value, [topic]: error };
+      if (error === undefined) take(message);
+    });
   const ends = [
     socket.subscribe({ topic: "cluster" }, (message) => {
       refusal.value = message.type === "error" ? message : null;
@@ -33,7 +39,7 @@ export function followCluster(socket) {
       const hour = merge(known.hour, message, recent(message.hour, "begin_ms"), (each) => each.begin_ms);
       cluster.value = {
         peers: { ...known.peers, ...message.peers },
-        queue: message.queue ?? known.queue ?? {},
+        queue: message.queue ?? known.queue ?? null,
         hour: new Map([...hour].filter(([begin]) => begin >= oldest)),
         events: [...recent(known.events, "at_ms"), ...recent(message.events, "at_ms")],
       };
@@ -90,6 +96,9 @@ export const ageOf = (timestamp) => (timestamp && now.value ? Math.max(now.value
 // Returns the state of a task as a key of `words.states`.
 export const stateOf = (task) => (task.state ?? "removed").replace("TASK_STATE_", "").toLowerCase();
 
+// A held task is scheduled or pending, but every list calls it held.
+export const stateTextOf = (task) => (task.holdReason ? words.held : words.states[stateOf(task)]);
+
 // Returns the date of a log time, with its year unless that is the present one.
 export function logDateOf(time) {
   const isThisYear = new Date(wallOf(time)).getFullYear() === new Date().getFullYear();
@@ -101,6 +110,6 @@ export const dateTimeOf = (time) => `${logDateOf(time)} ${exactTimeOf(wallOf(tim
 // Returns a log time for people, with its date if it is over 12 hours ago.
 export const momentOf = (time) => (ageOf(time) > 12 * HOUR_MS ? dateTimeOf(time) : exactTimeOf(wallOf(time)));
 
-export const typeNames = () => (cluster.value?.queue.types ?? []).map((each) => each.taskType);
+export const typeNames = () => (cluster.value?.queue?.types ?? []).map((each) => each.taskType);
 export const holderIds = () => [...(sessions.value?.values() ?? [])].filter((each) => each.claimedTasks).map((each) => each.sessionId);
 export const nameOf = (sessionId) => sessions.value?.get(sessionId)?.name ?? sessionId;

@@ -3,6 +3,7 @@ import { useRef } from "preact/hooks";
 import { html } from "../html.js";
 import { cluster as words, exactTimeOf, timeOf } from "../words.js";
 
+const MINUTE_MS = 60000;
 const HOUR_MS = 3600000;
 const SHORTEST_MS = 300000; // a server that was just started has little to show
 const STEP_MS = 15000;
@@ -38,7 +39,7 @@ export function LastHour({ hour, events, hasLeader }) {
       ${hasLeader && html`<div class="name low">${words.leader}</div>
       <div class="plot low reign">${reigns(steps, begin, end).map(
         ({ id, from, to, blank }) => html`<span key=${from} class=${blank ? "blank" : id ? null : "none"} style=${{ flex: to - from }}>
-          ${!blank && words.reign(id || words.noOne, to - from)}
+          ${!blank && html`<span>${id || words.noOne}</span>${to - from >= MINUTE_MS && html`<span>(${words.age(to - from)})</span>`}`}
         </span>`,
       )}</div>
       <div class="now low">${last.leader_id || "–"}</div>`}

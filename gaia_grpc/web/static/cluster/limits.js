@@ -80,10 +80,11 @@ function Budget({ budget }) {
 // /cluster/limits
 export function LimitTable() {
   const { limits, budgets, isKnown } = metering.value;
+  const { queue } = cluster.value;
   return html`<div class="parts">
     <section>
       <h1>${words.pages.limits}</h1>
-      <p>${words.usedInAll(cluster.value.queue.usageTotal ?? {})} ${isKnown && !limits.size && !budgets.size && words.noLimits}</p>
+      <p>${queue ? words.usedInAll(queue.usageTotal ?? {}) : words.queueUnknown} ${isKnown && !limits.size && !budgets.size && words.noLimits}</p>
     </section>
     <${Limits} all=${true} />
     <${Budgets} all=${true} />

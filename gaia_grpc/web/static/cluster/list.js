@@ -6,7 +6,7 @@ import { useSubscription } from "../subscription.js";
 import { cluster as words } from "../words.js";
 import { act } from "./actions.js";
 import { filterIn, taskAddress, tasksAddress } from "./addresses.js";
-import { ageOf, followList, holderIds, nameOf, stateOf, typeNames } from "./data.js";
+import { ageOf, followList, holderIds, nameOf, stateOf, stateTextOf, typeNames } from "./data.js";
 
 /**
  * @typedef {import("../socket.js").GaiaSocket} Socket
@@ -14,7 +14,8 @@ import { ageOf, followList, holderIds, nameOf, stateOf, typeNames } from "./data
  * @typedef {(address: string, options?: { replace: boolean }) => void} Go
  * @typedef {{ taskId: string, taskType?: string, state?: string, idempotencyKey?: string,
  *   parentTaskId?: string, retryCount?: number, updateTime?: string, lastError?: string,
- *   outcomeUsed?: boolean, holdReason?: string }} Task
+ *   outcomeUsed?: boolean, holdReason?: string,
+ *   part?: { kind: string, name: string, index?: number } }} Task
  * @typedef {{ tasks: Task[], page?: { has_more: boolean, newest_first: boolean }, message?: string }} List
  */
 
@@ -100,16 +101,13 @@ function Pages({ filter, tasks, hasNewer, hasOlder }) {
 export const mayRequeue = (task) =>
   ["failed", "cancelled"].includes(stateOf(task)) && !task.outcomeUsed;
 
-/**
- * The key of a flow's child is NAME/INDEX/FINGERPRINT, and that of a wait NAME//KIND.
- * @param {Task} task
- */
-const keyOf = ({ idempotencyKey = "", parentTaskId }) =>
-  parentTaskId
-    ? idempotencyKey
-        .replace(/\/(\d{1,5})\/[^/]{1,64}$/, "[$1]")
-        .replace(/\/\/(?:sleep|signal)$/, "")
-    : idempotencyKey;
+/** @param {Task} task */
+function keyOf({ idempotencyKey = "", part }) {
+  if (!part) return idempotencyKey;
+  const { kind, name, index } = part;
+  if (kind !== "children") return `${name} (${words.kinds[kind]()})`;
+  return index === undefined ? name : `${name}[${index}]`;
+}
 
 /** @param {{ socket: Socket, tasks: Task[] }} props */
 export function TaskRows({ socket, tasks }) {
@@ -123,7 +121,7 @@ export function TaskRows({ socket, tasks }) {
       (each) => html`<tr key=${each.taskId}>
       <th class="id"><a href=${taskAddress(each.taskId)}>${each.taskId}</a></th><td class="text whole"><span>${each.taskType}</span></td>
       ${hasKeys && html`<td class="text whole few"><span>${keyOf(each)}</span></td>`}
-      <td class=${stateOf(each) === "failed" || each.holdReason ? "bad" : null}>${each.holdReason ? words.held : words.states[stateOf(each)]}</td><td class="n few">${each.state && (each.retryCount ?? 0)}</td>
+      <td class=${stateOf(each) === "failed" || each.holdReason ? "bad" : null}>${stateTextOf(each)}</td><td class="n few">${each.state && (each.retryCount ?? 0)}</td>
       <td class="n few">${each.state && words.age(ageOf(each.updateTime))}</td><td class="text few"><span class="error">${each.holdReason ?? each.lastError}</span></td>
       <td class="n few">${mayRequeue(each) && !socket.welcome?.only_reads && html`<${Again} socket=${socket} taskId=${each.taskId} />`}</td>
     </tr>`,

@@ -9,7 +9,7 @@ import { cluster as words, common, exactTimeOf, timeOf } from "../words.js";
 import { Actions } from "./actions.js";
 import { Apps } from "./apps.js";
 import { concerns } from "./concerns.js";
-import { APART_MS, cluster, followCluster, metering, now, refusal, sessions, waitReasons } from "./data.js";
+import { APART_MS, cluster, followCluster, metering, now, refusal, refusals, sessions, waitReasons } from "./data.js";
 import { LastHour } from "./hour.js";
 import { Budgets, Limits } from "./limits.js";
 import { Peers } from "./peers.js";
@@ -47,11 +47,12 @@ export function Page({ parts: [table, taskId], socket, state, go }) {
           ([name, text]) => html`<a key=${name} href=${inCell(name ? `/cluster/${name}` : "/cluster")} aria-current=${name === (table ?? "") ? "page" : null}>${text}</a>`,
         )}
       </nav>
-      ${!onlyStatus && html`<${Search} socket=${socket} go=${go} />`}
+      ${!onlyStatus && html`<${Search} go=${go} />`}
       <span class=${connected && !isStopped ? "live" : "live lost"} role="status">${!connected ? common.connecting : isStopped ? words.notSaving : common.live}</span>
       <${Clock} />
     </header>
     ${lostAt > 0 && html`<p class="notice" role="alert">${words.notLive(exactTimeOf(lostAt))}</p>`}
+    ${[...new Set(Object.values(refusals.value))].map((text) => text && html`<p key=${text} class="notice text" role="alert">${words.partMissing(text)}</p>`)}
     ${isStopped && table && !onlyStatus && html`<${Outage} peers=${peers} />`}
     ${!peers ? html`<main><p>${common.connecting}</p></main>`
       : onlyStatus ? html`<${Status} socket=${socket} peers=${peers} />`
@@ -78,11 +79,11 @@ const Status = ({ socket, peers }) => html`<main>
 function Overview({ socket, peers }) {
   const { queue, hour, events } = cluster.value;
   return html`<main>
-    <${Verdict} peers=${peers} concerns=${concerns(queue, sessions.value, metering.value, waitReasons.value)} />
+    <${Verdict} peers=${peers} concerns=${concerns(queue ?? {}, sessions.value, metering.value, waitReasons.value)} />
     <div>
       <${LastHour} hour=${hour} events=${events} hasLeader=${!peers.areReplicas} />
       <${Apps} />
-      <${Tasks} socket=${socket} types=${queue.types ?? []} pauses=${queue.pauses ?? []} />
+      <${Tasks} socket=${socket} queue=${queue} />
       <${Limits} />
     </div>
     <div>

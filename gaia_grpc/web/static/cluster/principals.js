@@ -2,10 +2,12 @@
 import { useEffect, useState } from "preact/hooks";
 import { html } from "../html.js";
 import { common, cluster as words } from "../words.js";
+import { ageOf } from "./data.js";
 
 /**
  * @typedef {{ principalId: string, classroomIds?: string[], allClassrooms?: boolean,
- *   studentId?: string, credentials?: object[] }} App
+ *   studentId?: string, credentials?: Token[] }} App
+ * @typedef {{ expired?: boolean, expireTime?: string }} Token
  * @typedef {{ apps?: App[], is_open?: boolean, has_more?: boolean, message?: string }} Answer
  */
 
@@ -41,14 +43,23 @@ function Holders({ apps, is_open: isOpen, has_more: hasMore, message }) {
   if (!apps) return html`<p role="alert">${message}</p>`;
   if (!apps.length) return isOpen ? null : html`<p>${words.noAccess}</p>`;
   return html`<table>
-      <thead><tr><th>${words.app}</th><th>${words.classrooms}</th><th class="n">${words.accessTokens}</th></tr></thead>
+      <thead><tr><th>${words.app}</th><th>${words.classrooms}</th><th>${words.accessTokens}</th></tr></thead>
       <tbody>${apps.map(
         (app) => html`<tr key=${app.principalId}>
           <th class="text" translate="no">${app.principalId}</th>
           <td class="text">${app.allClassrooms ? words.allTypes : app.classroomIds?.join(", ")}${app.studentId && ` (${app.studentId})`}</td>
-          <td class="n">${app.credentials?.length ?? 0}</td>
+          <${Tokens} tokens=${app.credentials ?? []} />
         </tr>`,
       )}</tbody>
     </table>
     ${hasMore && html`<p class="soft">${words.moreApps}</p>`}`;
+}
+
+/** @param {{ tokens: Token[] }} props */
+function Tokens({ tokens }) {
+  // A token may also end while the page is open.
+  const expired = tokens.filter((each) => each.expired || ageOf(each.expireTime) > 0).length;
+  const valid = tokens.length - expired;
+  if (!valid) return html`<td class="bad">${words.noValidToken(expired)}</td>`;
+  return html`<td>${expired ? words.validTokens(valid, expired) : valid}</td>`;
 }

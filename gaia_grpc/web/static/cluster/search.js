@@ -1,62 +1,177 @@
-// Finds a task by its id, number or idempotency key, and tasks by their student, their type or the session that holds them.
+// The search field, and /cluster/search: the task, student, key, types and session that a text names.
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { html } from "../html.js";
-import { cluster as words } from "../words.js";
-import { taskAddress, tasksAddress } from "./addresses.js";
-import { sessions, typeNames } from "./data.js";
+import { useSubscription } from "../subscription.js";
+import { common, cluster as words } from "../words.js";
+import { searchAddress, taskAddress, tasksAddress } from "./addresses.js";
+import { cluster, refusals, sessions, typeNames } from "./data.js";
+
+/**
+ * @typedef {import("../socket.js").GaiaSocket} Socket
+ * @typedef {import("./list.js").Go} Go
+ * @typedef {{ kind: string, name: string, address: string, count: number, hasMore?: boolean }} Match
+ * @typedef {{ code?: string, message?: string, task?: { taskId: string } | null,
+ *   tasks?: { taskId: string }[], page?: { has_more: boolean } }} Answer
+ * @typedef {{ task?: Answer, student?: Answer, key?: Answer }} Answers
+ */
 
 const NUMBER = /^(t-)?(\d{1,20})$/i;
+const STATES = ["pending", "scheduled", "claimed", "blocked", "completed", "failed", "cancelled"];
 
-// A reader may not filter by student, and not every text can be a student's id.
-const NO_STUDENT = ["PERMISSION_DENIED", "INVALID_ARGUMENT"];
+/** @returns {{ sessionId: string, name: string, claimedTasks?: number }[]} */
+const allSessions = () => [...(sessions.value?.values() ?? [])];
 
-function findTasks(socket, filter) {
-  return new Promise((resolve, reject) => {
-    const end = socket.subscribe({ topic: "tasks", ...filter }, ({ code, message, tasks = [] }) => {
-      end();
-      if (code && !(filter.student_id && NO_STUDENT.includes(code))) reject(new Error(message));
-      else resolve(tasks);
-    });
-  });
-}
-
-// Returns the address of the task with this key, or of a list by this key or student; "" if no task has either.
-async function findKeyOrStudent(socket, text) {
-  const [ofKey, ofStudent] = await Promise.all([{ idempotency_key: text }, { student_id: text }].map((each) => findTasks(socket, each)));
-  // An app may use a student's id as the key of a chat, which the student's list then has too.
-  if (ofStudent.length) return tasksAddress({ student_id: text });
-  return ofKey.length > 1 ? tasksAddress({ key: text }) : ofKey.length ? taskAddress(ofKey[0].taskId) : "";
-}
-
-export function Search({ socket, go }) {
-  const types = typeNames();
-  const known = [...(sessions.value?.values() ?? [])];
-  const addressOf = async (text) => {
-    if (types.includes(text)) return tasksAddress({ task_type: text });
-    const session = known.find((each) => [each.name, each.sessionId].includes(text));
-    if (session) return tasksAddress({ claimed_by: session.sessionId });
-    // A key or a student may be a number, or a part of a type. It goes first, since the others have a longer form.
-    const [, prefix, number] = NUMBER.exec(text) ?? [];
-    const ofKey = !prefix && (await findKeyOrStudent(socket, text));
-    if (ofKey) return ofKey;
-    if (number) return taskAddress(`t-${number.replace(/^0+/, "").padStart(12, "0")}`);
-    const alike = types.filter((type) => type.toLowerCase().includes(text.toLowerCase()));
-    return alike.length === 1 ? tasksAddress({ task_type: alike[0] }) : "";
-  };
-  const find = async (event) => {
+/** @param {{ go: Go }} props */
+export function Search({ go }) {
+  /** @param {SubmitEvent} event */
+  const open = (event) => {
     event.preventDefault();
-    const field = event.target.elements.text;
-    try {
-      const address = field.value.trim() && (await addressOf(field.value.trim()));
-      if (address) return void (field.form.reset(), go(address));
-      field.setCustomValidity(words.nothingFound);
-    } catch (error) {
-      field.setCustomValidity(error.message);
-    }
-    field.reportValidity();
+    const form = /** @type {HTMLFormElement} */ (event.target);
+    const text = String(new FormData(form).get("text")).trim();
+    form.reset();
+    if (text) go(searchAddress(text));
   };
-  return html`<form class="search" role="search" onSubmit=${find}>
+  const names = new Set([...typeNames(), ...allSessions().map((each) => each.name)]);
+  return html`<form class="search" role="search" onSubmit=${open}>
     <input name="text" type="search" list="findable" autocomplete="off" autocapitalize="none" enterkeyhint="search"
-      aria-label=${words.search} placeholder=${words.search} onInput=${(event) => event.target.setCustomValidity("")} />
-    <datalist id="findable">${[...new Set([...types, ...known.map((each) => each.name)])].map((each) => html`<option key=${each} value=${each} />`)}</datalist>
+      aria-label=${words.search} placeholder=${words.search} />
+    <datalist id="findable">${[...names].map((each) => html`<option key=${each} value=${each} />`)}</datalist>
   </form>`;
 }
+
+/** @param {{ socket: Socket, go: Go, search: string }} props */
+export function Matches({ socket, go, search }) {
+  const text = new URLSearchParams(search).get("text");
+  return text && html`<${Found} key=${text} socket=${socket} go=${go} text=${text} />`;
+}
+
+/** @param {{ socket: Socket, go: Go, text: string }} props */
+function Found({ socket, go, text }) {
+  const [, prefix, number] = NUMBER.exec(text) ?? [];
+  const taskId = number && `t-${number.replace(/^0+/, "").padStart(12, "0")}`;
+  const answers = useAnswers(socket, text, taskId);
+  const isKnown = Boolean(answers && (sessions.value || refusals.value.sessions));
+  const matches = answers ? [...matchesIn(answers, text), ...typesAndSessions(text)] : [];
+  const gaps = answers ? gapsIn(answers) : [];
+  // The page of a task that is gone says why.
+  const only = matches.length
+    ? matches.length === 1 && matches[0]?.address
+    : prefix && taskAddress(taskId);
+  const leadsTo = isKnown && !gaps.length && only;
+  const wasShown = useRef(false); // then it stays, whatever changes
+  useLayoutEffect(() => {
+    if (leadsTo && !wasShown.current) go(leadsTo, { replace: true });
+    wasShown.current ||= isKnown;
+  }, [isKnown]);
+  if (!isKnown) return html`<p>${common.connecting}</p>`;
+  return html`<section class="matches" aria-labelledby="matches">
+    <h1 id="matches" class="text">${words.searchFor(text)}</h1>
+    ${matches.length ? html`<${Table} matches=${matches} />` : html`<p>${gaps.length ? words.nothingSoFar : words.nothingFound}</p>`}
+    ${gaps.map((gap) => html`<p key=${gap} class="text" role="alert">${gap}</p>`)}
+  </section>`;
+}
+
+/**
+ * Returns null until the cluster has answered or refused each question.
+ * @param {Socket} socket
+ * @param {string} text
+ * @param {string | undefined} taskId
+ */
+function useAnswers(socket, text, taskId) {
+  const [answers, setAnswers] = useState(/** @type {Answers} */ ({}));
+  const requests = Object.entries({
+    ...(taskId && { task: { topic: "task", task_id: taskId } }),
+    student: { topic: "tasks", student_id: text },
+    key: { topic: "tasks", idempotency_key: text },
+  });
+  useSubscription(() => {
+    const ends = requests.map(([kind, request]) =>
+      socket.subscribe(request, (/** @type {Answer & { type: string }} */ answer) => {
+        // A task that is added changes the order of a list, which brings a snapshot.
+        if (answer.type !== "changed") setAnswers((known) => ({ ...known, [kind]: answer }));
+      }),
+    );
+    return () => {
+      for (const end of ends) end();
+    };
+  }, []);
+  return requests.every(([kind]) => kind in answers) ? answers : null;
+}
+
+/**
+ * @param {Answers} answers
+ * @param {string} text
+ * @returns {Match[]}
+ */
+function matchesIn({ task, student, key }, text) {
+  /** @type {(kind: string, answer: Answer | undefined, address: string) => Match[]} */
+  const list = (kind, { tasks = [], page } = {}, address) =>
+    tasks.length
+      ? [{ kind, name: text, address, count: tasks.length, hasMore: Boolean(page?.has_more) }]
+      : [];
+  const taskId = task?.task?.taskId;
+  const [first, second] = key?.tasks ?? [];
+  return [
+    ...(taskId ? [{ kind: words.task, name: taskId, address: taskAddress(taskId), count: 1 }] : []),
+    ...list(words.narrowing.student_id, student, tasksAddress({ student_id: text })),
+    ...list(
+      words.key,
+      key,
+      first && !second ? taskAddress(first.taskId) : tasksAddress({ key: text }),
+    ),
+  ];
+}
+
+/**
+ * @param {string} text
+ * @returns {Match[]}
+ */
+function typesAndSessions(text) {
+  /** @type {(Record<string, string> & { taskType: string })[]} */
+  const types = cluster.value.queue?.types ?? [];
+  return [
+    ...types
+      .filter((each) => each.taskType.toLowerCase().includes(text.toLowerCase()))
+      .map((each) => ({
+        kind: words.type,
+        name: each.taskType,
+        address: tasksAddress({ task_type: each.taskType }),
+        count: STATES.reduce((sum, state) => sum + Number(each[state] ?? 0), 0),
+      })),
+    ...allSessions()
+      .filter((each) => [each.name, each.sessionId].includes(text))
+      .map((each) => ({
+        kind: words.session,
+        name: each.name,
+        address: tasksAddress({ claimed_by: each.sessionId }),
+        count: each.claimedTasks ?? 0,
+      })),
+  ];
+}
+
+/**
+ * Returns why some kinds were not searched.
+ * @param {Answers} answers
+ * @returns {string[]}
+ */
+function gapsIn({ task, student, key }) {
+  // A text that no student can have as an id is no gap.
+  const ofStudent =
+    student?.code === "PERMISSION_DENIED"
+      ? words.studentsWithheld
+      : student?.code !== "INVALID_ARGUMENT" && student?.message;
+  const ofTypes = !cluster.value.queue && words.queueUnknown;
+  return [
+    ...new Set([task?.message, ofStudent, key?.message, ofTypes, refusals.value.sessions]),
+  ].filter(Boolean);
+}
+
+/** @param {{ matches: Match[] }} props */
+const Table = ({ matches }) => html`<table>
+  <thead><tr><th>${words.kind}</th><th>${words.name}</th><th class="n">${words.tasks}</th></tr></thead>
+  <tbody>${matches.map(
+    ({ kind, name, address, count, hasMore }) => html`<tr key=${kind + address}>
+    <td>${kind}</td><th class="text"><a href=${address} translate="no">${name}</a></th><td class="n">${`${words.count(count)}${hasMore ? "+" : ""}`}</td>
+  </tr>`,
+  )}</tbody>
+</table>`;

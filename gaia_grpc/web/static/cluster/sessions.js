@@ -23,7 +23,7 @@ export const needCare = (sessions) => inOrder(sessions).filter((each) => careOf(
 export function Sessions({ sessions, all }) {
   const found = inOrder(sessions);
   const shown = all ? found : found.slice(0, SHOWN);
-  const claims = Number(cluster.value.queue.claimsTotal ?? 0);
+  const claims = Number(cluster.value.queue?.claimsTotal ?? 0);
   return html`<section aria-labelledby="sessions">
     <h2 id="sessions">${words.sessions}</h2>
     ${!found.length

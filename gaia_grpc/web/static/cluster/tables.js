@@ -1,4 +1,4 @@
-// The long tables: /cluster/apps, /cluster/tasks, /cluster/limits, /cluster/sessions and /cluster/settings.
+// The long tables: /cluster/apps, /cluster/tasks, /cluster/limits, /cluster/sessions, /cluster/settings and /cluster/search.
 import { signal } from "@preact/signals";
 import { html } from "../html.js";
 import { useSubscription } from "../subscription.js";
@@ -7,6 +7,7 @@ import { AppTable } from "./apps.js";
 import { followList, sessions } from "./data.js";
 import { LimitTable } from "./limits.js";
 import { TaskTable } from "./list.js";
+import { Matches } from "./search.js";
 import { Sessions } from "./sessions.js";
 
 const settings = signal(null);
@@ -35,4 +36,4 @@ function SettingTable({ socket }) {
   </section>`;
 }
 
-export const TABLES = { apps: AppTable, tasks: TaskTable, limits: LimitTable, sessions: SessionTable, settings: SettingTable };
+export const TABLES = { apps: AppTable, tasks: TaskTable, limits: LimitTable, sessions: SessionTable, settings: SettingTable, search: Matches };

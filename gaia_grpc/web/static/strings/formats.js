@@ -3,8 +3,7 @@ const SHORT = 3; // so many names stand in a line
 
 export function formats(language) {
   const number = new Intl.NumberFormat(language, { maximumFractionDigits: 0 });
-  const cents = new Intl.NumberFormat(language, { minimumFractionDigits: 2, maximumFractionDigits: 2 });
-  const tiny = new Intl.NumberFormat(language, { maximumSignificantDigits: 2 });
+  const cents = new Intl.NumberFormat(language, { minimumFractionDigits: 2, maximumFractionDigits: 6 });
   const rules = new Intl.PluralRules(language);
   const names = new Intl.ListFormat(language);
   const unit = (name, digits = 0) =>
@@ -21,8 +20,8 @@ export function formats(language) {
     // An answer may be right in part.
     amount: new Intl.NumberFormat(language, { maximumFractionDigits: 1 }).format,
     percent: new Intl.NumberFormat(language, { style: "percent" }).format,
-    // Millionths of a currency that GAIA does not know. One call may cost far less than a cent.
-    money: (micros) => (micros > 0 && micros < 1e4 ? tiny : cents).format(micros / 1e6),
+    // Millionths of a currency that GAIA does not know. It is never rounded: a cost or a cap may be less than a cent.
+    money: (micros) => cents.format(micros / 1e6),
     minutes,
     pick,
     plural: (count, one, many) => `${number.format(count)} ${pick(count, one, many)}`,
