@@ -58,8 +58,8 @@ def test_the_first_skip_after_an_upgrade_lengthens_what_has_not_ended_and_nothin
     school = upgraded()
     give(school, "ended", HOUR)
     give(school, "running", 3 * HOUR)
-    ended = school.principal("ended")
     school.now_ms += HOUR
+    ended = school.principal("ended")
     clocks_show(school, 10 * DAY)
     assert (valid(school, "ended"), school.principal("ended")) == (set(), ended)
     assert not school.principal("pat").credentials[0].HasField("expire_time")
