@@ -75,11 +75,17 @@ class Number(NamedTuple):
 
 
 def read_number(
-    text: str, *, unit: str = "", decimal_comma: bool = False, science: bool = True
+    text: str,
+    *,
+    unit: str = "",
+    decimal_comma: bool = False,
+    science: bool = True,
+    was_accepted: bool = False,
 ) -> Number:
     """Reads `0,75`, `.75`, `3/4`, `1 1/2`, `- 5` or `16 000`, with or without the unit.
 
     With `science` it also reads `4.8e11`, `4,8·10¹¹`, `10^-3`, `⅛` and `$-5`.
+    A text that `was_accepted` is not unclear: its set had its decimal sign then.
 
     Raises:
         InvalidArgumentError: with the reason NOT_A_NUMBER, UNCLEAR_NUMBER or OTHER_UNIT. Its text
@@ -93,12 +99,13 @@ def read_number(
     if not parts:
         raise _no_number()
     sign, before, digits, after = parts.groups()
-    digits, own_unit = digits.strip(" "), _unit_key(unit).removesuffix(".")
-    if science and _unit_key(after) != own_unit and (power := _read_power(digits, after)):
+    digits, own_unit = digits.strip(" "), unit_key(unit).removesuffix(".")
+    if science and unit_key(after) != own_unit and (power := _read_power(digits, after)):
         (value, form), after = power
     else:
-        value, form = _read_digits(digits, "," if decimal_comma else ".")
-    if _unit_key(before + after) not in ("", own_unit):
+        signs = ".," if was_accepted else "," if decimal_comma else "."
+        value, form = _read_digits(digits, signs)
+    if unit_key(before + after) not in ("", own_unit):
         if before.strip(" ") or not _UNIT.fullmatch(after):
             raise _no_number()
         wanted = f"in {unit}" if unit else "without a unit"
@@ -106,7 +113,8 @@ def read_number(
     return Number(-value if sign == "-" else value, form)
 
 
-def _unit_key(unit: str) -> str:
+def unit_key(unit: str) -> str:
+    """Returns one text for all ways to write a unit."""
     return unit.translate(_UNIT_SIGNS).replace(" ", "")
 
 
@@ -125,7 +133,7 @@ def _read_power(digits: str, after: str) -> tuple[Number, str] | None:
     return Number(value, POWER), after[found.end() :].lstrip(" ")
 
 
-def _read_digits(digits: str, decimal_sign: str) -> Number:
+def _read_digits(digits: str, decimal_signs: str) -> Number:
     if fraction := _FRACTION.fullmatch(digits):
         whole, above, below = [int(each or 0) for each in fraction.groups()]
         if below:
@@ -134,10 +142,10 @@ def _read_digits(digits: str, decimal_sign: str) -> Number:
         groups, separator, _, decimals = grouped.groups()
         if separator not in ".," or decimals or groups.count(separator) > 1:
             return _decimal(groups.replace(separator, ""), decimals)
-        if separator != decimal_sign:
+        if separator not in decimal_signs:
             raise InvalidArgumentError(
                 f"the {separator!r} could group thousands or begin the decimals: leave it out, or "
-                f"write {decimal_sign!r}",
+                f"write {decimal_signs!r}",
                 reason="UNCLEAR_NUMBER",
             )
     if plain := _PLAIN.fullmatch(digits):

@@ -28,7 +28,7 @@ ALLOWED = {
         "LOG_TIMES.get(described.name, '').split",
         "TIMELINE_TIMES.get(described.name, '').split",
     ),
-    "common/written_numbers.py": ("{separator!r}", "{decimal_sign!r}"),
+    "common/written_numbers.py": ("{separator!r}", "{decimal_signs!r}"),
     # Bytes:
     "state/answers/grading.py": ("digits.isdigit",),
     "common/task_parts.py": ("checkpoint.splitlines",),

@@ -15,7 +15,7 @@ from gaia_grpc.common.question_limits import OWN_APP
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.answers.record import CHOICE, CORRECT, FREE, NUMBER, WRONG, Proposal, Verdict
 from gaia_grpc.state.base import refusal
-from gaia_grpc.state.base.commands import SCIENCE_LEVEL
+from gaia_grpc.state.base.commands import KEPT_SIGN_LEVEL, SCIENCE_LEVEL
 from gaia_grpc.state.base.refusal import Refused
 
 MIN_CHOICES: Final = 2
@@ -51,16 +51,25 @@ def parts_of(
 
 
 def judge_of(
-    content: PutQuestion, form: QuestionForm, decimal_comma: bool, level: int
+    content: PutQuestion,
+    form: QuestionForm,
+    decimal_comma: bool,
+    level: int,
+    *,
+    again: bool = False,
 ) -> Judge | None:
-    """Returns None for a kind without exact marks. Raises `Refused` if the question is faulty."""
+    """Returns None for a kind without exact marks. Raises `Refused` if the question is faulty.
+
+    With `again` it marks stored answers, which may be older than the set's decimal sign.
+    """
     if form.kind != FREE and not content.references:
         raise _refused("NO_RIGHT_ANSWER", "it needs a right answer", "references")
     if form.kind == CHOICE:
         return _choice_judge(list(form.choices), list(content.references))
-    return (
-        _number_judge(content, form.number, decimal_comma, level) if form.kind == NUMBER else None
-    )
+    if form.kind != NUMBER:
+        return None
+    were_accepted = again and level >= KEPT_SIGN_LEVEL
+    return _number_judge(content, form.number, decimal_comma, level, were_accepted)
 
 
 def exact(verdict: Verdict) -> Proposal:
@@ -82,12 +91,20 @@ def _choice_judge(choices: list[str], right: list[str]) -> Judge:
 
 
 def _number_judge(
-    content: PutQuestion, rule: answer_pb2.NumberRule, decimal_comma: bool, level: int
+    content: PutQuestion,
+    rule: answer_pb2.NumberRule,
+    decimal_comma: bool,
+    level: int,
+    were_accepted: bool,
 ) -> Judge:
     def read(text: str, field: str) -> written_numbers.Number:
         try:
             return written_numbers.read_number(
-                text, unit=rule.unit, decimal_comma=decimal_comma, science=level >= SCIENCE_LEVEL
+                text,
+                unit=rule.unit,
+                decimal_comma=decimal_comma,
+                science=level >= SCIENCE_LEVEL,
+                was_accepted=were_accepted and field == "text",
             )
         except InvalidArgumentError as error:
             raise _refused(error.instance_reason, str(error), field) from None
