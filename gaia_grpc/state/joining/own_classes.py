@@ -2,8 +2,13 @@
 
 The cluster draws all ids, so a teacher can't give herself another class's student. Those who leave
 are deleted as by DeleteStudentData. That looks through all tables, so each takes a whole entry.
+
+Students with one name are numbered in the order of their ids. So the ids of each later addition
+begin with its number, and sort after those that the class has. Within one addition they tell no
+order, which would be that of the teacher's list.
 """
 
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from hashlib import sha256
 from typing import Final
@@ -12,6 +17,7 @@ from gaia.command.v1 import command_pb2, join_record_pb2
 
 from gaia_grpc.common.roster_limits import MAX_JOINED, MAX_OWN_STUDENTS, OWN_PREFIX
 from gaia_grpc.state.base import refusal
+from gaia_grpc.state.base.commands import LATER_IDS_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Part, Section
@@ -24,6 +30,8 @@ from gaia_grpc.state.schools.roster import Classroom
 MAX_CLASSES: Final = 20
 """Own classes of one teacher."""
 ID_DIGITS: Final = 16
+_ADDED: Final = re.compile(f"{OWN_PREFIX}n([0-9]{{6}})-")
+"""The `n` sorts after the hexadecimal digits with which the first ids begin."""
 
 
 class OwnClassTable:
@@ -74,7 +82,9 @@ class OwnClassTable:
             _check_own(roster)
             # The first number is that of a new class.
             numbers = range(self._next() + 1, self._next() + 1 + len(body.add_names))
-            added = dict(zip(map(self._id_of, numbers), body.add_names, strict=True))
+            prefix = self._prefix_after(roster)
+            ids = [self._id_of(each, prefix) for each in numbers]
+            added = dict(zip(ids, body.add_names, strict=True))
             self._put_roster(roster, body.name, sorted({*roster.student_ids, *added} - {*left}))
             self._last = numbers.stop - 1
             named = {at: name for at, name in {**named, **added}.items() if at not in left}
@@ -112,10 +122,16 @@ class OwnClassTable:
     def _next(self) -> int:
         return self._context.calendar.next_number(self._last)
 
-    def _id_of(self, number: int) -> str:
+    def _prefix_after(self, roster: Classroom) -> str:
+        if not roster.student_ids or self._context.feature_level < LATER_IDS_LEVEL:
+            return OWN_PREFIX
+        additions = [int(found[1]) for at in roster.student_ids if (found := _ADDED.match(at))]
+        return f"{OWN_PREFIX}n{max(additions, default=0) + 1:06d}-"
+
+    def _id_of(self, number: int, prefix: str = OWN_PREFIX) -> str:
         """Differs between clusters, so that a school can take its classes to another cell."""
         digest = sha256(f"{self._context.cluster_id}/{number}".encode()).hexdigest()
-        return OWN_PREFIX + digest[:ID_DIGITS]
+        return prefix + digest[:ID_DIGITS]
 
     def delete(self, body: join_record_pb2.DeleteOwnClass) -> command_pb2.CommandResult:
         roster = self._classrooms.visible(body.classroom_id)

@@ -3,6 +3,7 @@
 import pytest
 from gaia.access.v1.access_pb2 import ROLE_DOOR
 
+from gaia_grpc.state.base.commands import LATER_IDS_LEVEL
 from tests.state.access.school import digest
 from tests.state.answers.sets import CODE, OwnClass
 
@@ -189,3 +190,12 @@ def test_limits_and_the_school_of_a_new_class(room):
     }
     assert (len(made), schools) == (19, {"oak"})
     assert room.refuse(put_own_class={"name": "6a"}).reason == "TOO_MANY_OWN_CLASSES"
+
+
+@pytest.mark.parametrize("level", [LATER_IDS_LEVEL, LATER_IDS_LEVEL - 1])
+def test_the_ids_of_later_students_sort_last_from_their_level_on(level):
+    room, names = OwnClass(level=level), [f"New {at}" for at in range(12)]
+    for name in names:
+        room.do(put_own_class=room.room | {"add_names": [name]})
+    members = sorted(room.members(), key=lambda each: each.student_id)
+    assert ([each.name for each in members[3:]] == names) == (level == LATER_IDS_LEVEL)
