@@ -12,6 +12,7 @@ from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.files import grids
 from gaia_grpc.files.questions.drafts import KINDS, LEFT_OUT, NOTES
 from gaia_grpc.files.questions.sets import read_set, write_set
+from gaia_grpc.files.questions.tables import Reading
 from tests.support.saved_files import saved_forms, to_workbook, to_zip
 
 GIFT = r"""// Made for this test.
@@ -65,7 +66,7 @@ def saved_and_read(title, questions, decimal_comma=False):
 def test_gift_with_all_kinds_gives_a_draft_that_a_table_keeps():
     found = read_set("lessons/Ice.gift.txt", GIFT.encode())
     assert found.questions == [
-        question("choice", "Which is densest?", "water", choices=["Ice", "steam", "water"]),
+        question("choice", "Which is densest?", "water", choices=["water", "steam", "Ice"]),
         question("choice", "Ice floats.", "True", choices=["True", "False"]),
         question("choice", "Water boils at 50 °C.", "False", choices=["True", "False"]),
         question("text", "Frozen water is _____, they say.", "ice", "Eis"),
@@ -184,6 +185,19 @@ def test_pasted_text_may_have_markdown_around_it_and_exponents(text):
     found = read_set("", text.encode())
     assert found.questions == [question("number", "José?", "150", number={"tolerance": "0.00001"})]
     assert found.left_out == []
+
+
+def test_two_gift_questions_that_begin_with_the_right_choice_are_sorted_with_a_note():
+    found = read_set("", b"Densest? {=water ~ice}\n\nHottest? {=steam ~ice}")
+    assert [each.choices[0] for each in found.questions] == ["ice", "ice"]
+    assert told(found.notes) == [(0, "sorted")]
+
+
+@pytest.mark.parametrize("right", ["3.142", "3,142"])
+def test_a_workbook_for_a_set_with_the_comma_keeps_the_points_of_its_numbers(right):
+    workbook = to_workbook([["question", "right"], ["Pi?", right]])
+    found = read_set("a.xlsx", workbook, reading=Reading(decimal_comma=True))
+    assert (found.questions[0].references, found.decimal_comma) == ([right], "," in right)
 
 
 def test_kahoots_workbook_gives_choices():

@@ -49,6 +49,8 @@ class Reading:
     key: str = ""
     """One of `KEYS`."""
     header: bool | None = None
+    decimal_comma: bool | None = None
+    """The sign of the set that gets the questions."""
 
 
 @dataclass(slots=True)
@@ -85,6 +87,7 @@ class QuestionTable:
 
     def __init__(self, grid: grids.Grid, reading: Reading, true_false: tuple[str, str]) -> None:
         self._grid, self._true_false = grid, true_false
+        self._decimal_comma = reading.decimal_comma
         self._left_out: list[Remark] = []
         self._notes: list[Remark] = []
         header, records = self._divide(reading.header)
@@ -217,17 +220,24 @@ class QuestionTable:
         return notes + self._notes
 
     def has_decimal_comma(self, drafts: Sequence[Draft]) -> bool:
-        """The numbers tell it, or else the separator; then one like 1.250 gets a note."""
+        """The numbers tell it, or else the set or the separator; then 1.250 gets a note."""
         numbers = [each for each in drafts if each.kind == "number"]
         shown = {decimal_sign(at) for each in numbers for at in (*each.right, each.tolerance)} - {
             ""
         }
         if len(shown) == 1:
             return shown == {","}
-        for each in numbers if not is_own(self._columns) else ():
-            for text in filter(_THOUSAND.fullmatch, each.right):
-                each.note("decimal", value=text)
-        return self._grid.separator == ";"
+        has_semicolons = self._grid.separator == ";"
+        if is_own(self._columns):
+            return has_semicolons
+        unclear = [(each, at) for each in numbers for at in filter(_THOUSAND.fullmatch, each.right)]
+        for each, text in unclear:
+            each.note("decimal", value=text)
+        if self._decimal_comma is None:
+            return has_semicolons
+        # A workbook's numbers come with a point, whatever its spreadsheet shows.
+        has_points = not self._grid.separator and any("." in text for _, text in unclear)
+        return self._decimal_comma and not has_points
 
     def __iter__(self) -> Iterator[Draft | Remark]:
         """Yields each question, or why it is left out."""
