@@ -207,9 +207,9 @@ async def test_without_a_network_no_text_and_no_try_is_lost(school):
         await school.client.sets.set_state(room.id, room.set.set_id, answer_pb2.SET_STATE_CLOSED)
         await expect(page.locator(".closed")).to_contain_text("On its way")
         await page.unroute("**/SubmitAnswer")
-        await expect(page.locator(".unsent")).to_have_text(re.compile("has closed.*It is cold"))
+        await expect(page.locator(".unsent")).to_have_text(re.compile("were closed.*It is cold"))
         await page.reload()
-        await expect(page.locator(".unsent")).to_have_text(re.compile("has closed.*It is cold"))
+        await expect(page.locator(".unsent")).to_have_text(re.compile("were closed.*It is cold"))
         assert [each.text for each in await room.answers()] == ["That it floats"]
 
         await school.client.sets.set_state(room.id, room.set.set_id, answer_pb2.SET_STATE_OPEN)

@@ -269,7 +269,7 @@ async def test_a_last_day_after_a_change_of_the_clocks_ends_at_local_midnight(
                 await press(page, "Open it until then")
                 await expect(page.locator(".state > p")).to_contain_text(f" {last[3:]}, 23:59")
                 found = await client.sets.get(room.classroom_id, room.set_id)
-                assert found.set.due_ms == utc(due).timestamp() * 1_000
+                assert found.set.due_ms == utc(due).timestamp() * 1_000 + 59_999
                 await press(page, "Change the date")
                 await expect(day).to_have_value(f"2032-{last}")
                 await expect(page.locator("[name=time]")).to_have_value("23:59")

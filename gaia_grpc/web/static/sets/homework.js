@@ -116,7 +116,10 @@ function DueDate(props) {
   const submit = (event) => {
     event.preventDefault();
     const { day, time } = event.target.elements;
-    void save(new Date(`${day.value}T${time.value}`).getTime());
+    const dueMs = new Date(`${day.value}T${time.value}`).getTime();
+    // The whole day counts: its last minute, and its last hour if the clocks repeat that.
+    const noonMs = new Date(`${day.value}T12:00`).getTime();
+    void save(time.value === END_OF_DAY ? midnight(noonMs, 1) - 1 : dueMs);
   };
   return html`<${Dialog} title=${words.giveHomework} onClose=${onClose}>
     <form class="stack" onSubmit=${submit}>

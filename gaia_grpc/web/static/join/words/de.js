@@ -169,7 +169,7 @@ const words = {
     SAME: "Diese Antwort hast du schon abgegeben. Ändere sie zuerst.",
     TOO_LONG: "Deine Antwort ist zu lang. Kürze sie auf 2000 Zeichen.",
     INVALID_ARGUMENT: "So lässt sich das nicht senden. Kürze es oder tippe es neu.",
-    SET_CLOSED: "Deine Lehrkraft hat diese Fragen geschlossen.",
+    SET_CLOSED: "Die Antwort kam an, als diese Fragen schon geschlossen waren.",
     SET_PAUSED: "Die Antwort kam während der Pause an.",
     ANSWERS_SHOWN: "Die Antworten wurden schon gezeigt.",
     TOO_LATE: "Du wurdest abgemeldet, bevor die Antwort ankam.",

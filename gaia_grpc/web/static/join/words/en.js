@@ -174,7 +174,7 @@ const words = {
     SAME: "You have handed in this answer already. Change it first.",
     TOO_LONG: "Your answer is too long. Shorten it to 2,000 characters.",
     INVALID_ARGUMENT: "This can’t be sent as it is. Make it shorter, or type it again.",
-    SET_CLOSED: "Your teacher has closed these questions.",
+    SET_CLOSED: "It arrived after these questions were closed.",
     SET_PAUSED: "It arrived during the pause.",
     ANSWERS_SHOWN: "It arrived after the answers were shown.",
     TOO_LATE: "You were signed out before it arrived.",

@@ -166,7 +166,7 @@ const words = {
     SAME: "Ya has entregado esta respuesta. Cámbiala primero.",
     TOO_LONG: "Tu respuesta es demasiado larga. Acórtala a 2000 caracteres.",
     INVALID_ARGUMENT: "Así no se puede enviar. Acórtalo o escríbelo de nuevo.",
-    SET_CLOSED: "Tu profe ha cerrado estas preguntas.",
+    SET_CLOSED: "Llegó cuando estas preguntas ya estaban cerradas.",
     SET_PAUSED: "Llegó durante la pausa.",
     ANSWERS_SHOWN: "Llegó después de mostrarse las respuestas.",
     TOO_LATE: "Tu sesión se cerró antes de que llegara.",
