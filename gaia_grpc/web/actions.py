@@ -20,6 +20,7 @@ from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics import imports, own_classes, results, set_tables, sets
 from gaia_grpc.web.topics.answers import delete_question, mark_answers, put_question
 from gaia_grpc.web.topics.apps import list_apps
+from gaia_grpc.web.topics.copies import find_copies
 from gaia_grpc.web.topics.failures import requeue_group
 from gaia_grpc.web.topics.lessons import export_lessons, read_latest
 from gaia_grpc.web.topics.links import issue_links, read_address
@@ -28,17 +29,25 @@ from gaia_grpc.web.topics.seats import read_seats
 CLIENT_ID = "gaia-web"
 SNOOZE_S = 300.0
 READINGS: Mapping[str, Callable[[Client, Request, Names], Awaitable[dict[str, Any]]]] = {
+    "count_answers": results.count_answers,
     "export_lessons": export_lessons,
     "export_results": results.export_results,
     "export_set": set_tables.export_set,
-    "find_copies": sets.find_copies,
+    "find_copies": find_copies,
     "read_names": imports.read_names,
     "read_results": results.read_results,
     "read_set": imports.read_set,
     "write_set": set_tables.write_set,
 }
 """The actions that change nothing, and so are for readers too."""
-EXPORTS = ("export_lessons", "export_results", "export_set", "read_results", "write_set")
+EXPORTS = (
+    "count_answers",
+    "export_lessons",
+    "export_results",
+    "export_set",
+    "read_results",
+    "write_set",
+)
 
 Action = Callable[[Client, Visitor, Request], Awaitable[dict[str, Any]]]
 

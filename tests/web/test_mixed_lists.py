@@ -25,8 +25,8 @@ from gaia_grpc.web.signin.provider import RemoteRefusalError
 from gaia_grpc.web.topics import classrooms, marks
 from gaia_grpc.web.topics.classroom import MICRO, count_answers
 from gaia_grpc.web.topics.cluster import same_data
+from gaia_grpc.web.topics.copies import find_copies
 from gaia_grpc.web.topics.leads import EARLY_END_MS, led_sets
-from gaia_grpc.web.topics.sets import find_copies
 from gaia_grpc.web.topics.waiting import reason_of
 from tests.support.served_peer import eventually, serve_peer
 from tests.web.sets.ice import QUESTIONS
@@ -165,3 +165,30 @@ async def test_a_copy_is_found_by_one_other_right_answer(mix):
         fields = {"classroom_id": "5a", "set_id": first.set_id, "classroom_ids": mix("5b", "none")}
         found = await find_copies(client, Request(fields), None)
     assert found == {"copies": [{"classroom_id": "5b", "set_id": made["Ice", True]}]}
+
+
+@pytest.mark.parametrize(
+    ("own", "change", "differs"),
+    [
+        (2, {"references": ["23/25"], "number": {"tolerance": "0,010", "unit": "g/cm3"}}, False),
+        (2, {"number": {"tolerance": "0.01", "unit": "kg/l"}}, True),
+        (
+            2,
+            {"number": {"tolerance": "0.01", "unit": "g/cm³", "form": "NUMBER_FORM_DECIMAL"}},
+            True,
+        ),
+        (2, {"kind": "QUESTION_KIND_TEXT"}, True),
+        (3, {"hint": "Think of density."}, False),
+        (3, {"spelling_counts": True}, True),
+        (3, {"rubric": ["density"]}, True),
+    ],
+)
+async def test_a_copy_differs_only_by_what_decides_a_mark(mix, own, change, differs):
+    question = QUESTIONS[own]
+    fields = {each.name: value for each, value in question.ListFields()}
+    namesake = Question(**fields | {"references": ["7"]})
+    async with serve_peer() as peer, Client.connect(peer.address) as client:
+        first = await client.sets.put("5a", "Ice", mix(question, namesake))
+        await client.sets.put("5b", "Ice", [Question(**fields | change), namesake])
+        request = Request({"classroom_id": "5a", "set_id": first.set_id, "classroom_ids": ["5b"]})
+        assert bool((await find_copies(client, request, None))["copies"]) == differs

@@ -139,6 +139,23 @@ async def test_the_fields_of_read_set(read):
         assert [each["references"][0] for each in found["questions"]] == right, fields
 
 
+@pytest.mark.parametrize(
+    ("table", "decimal_comma", "right"),
+    [
+        ("question;right\nA;3.142\nB;16,000", False, ["3.142"]),
+        ("question\tright\nA\t3,142\nB\t16.000", True, ["3,142"]),
+        ("question\tright\nA\t3.142\nB\t0.5", True, ["3.142", "0.5"]),
+        ("question,kind,right,tolerance,unit,form\nA,number,3.142,,,", True, ["3.142"]),
+    ],
+    ids=["point", "comma", "its numbers show another", "saved by GAIA"],
+)
+async def test_the_sign_of_the_set_counts_unless_the_table_shows_its_own(
+    read, table, decimal_comma, right
+):
+    found = await read("read_set", "", table, decimal_comma=decimal_comma)
+    assert [each["references"][0] for each in found["questions"]] == right
+
+
 async def test_the_fields_of_read_names(read):
     table = "Eleve;Patronyme\nAna;Berg\nBen;Ott\n"
     for fields, names in [

@@ -17,6 +17,7 @@
     presence.py      who is in, at which question, or offline
     projector.py     the code and counts of answers, without any student
     sets.py          sets of questions and who has joined, with their actions
+    copies.py        the copies of a set that mark differently
     set_tables.py    the questions and answers of a set as CSV
     results.py       the scores of a class in all its sets
     links.py         personal links for homework

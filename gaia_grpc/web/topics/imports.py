@@ -3,12 +3,14 @@
 Fields on the socket:
 
 - `read_set`: `name`, and a file as `data` in base64; optional `words` for `true` and `false`, and
-  `columns`, `key`, `header` or `no_header`. With `bank` it reads up to 1,000 questions instead of
-  50. It stores nothing. The response has `title`, `questions` and their `lines`, `decimal_comma`,
+  `columns`, `key`, `header` or `no_header`, and the `decimal_comma` of the set that gets the
+  questions. With `bank` it reads up to 1,000 questions instead of 50.
+  The response has `title`, `questions` and their `lines`, `decimal_comma`,
   and `left_out` and `notes` with `line`, `code` and `parameters`, and `table`.
 - `read_names`: `name`, and a list of names as `data` in base64; optional `others`, the names that
-  the class has. It stores nothing. The response has `names`, `left_out` and `note`; `short` has the
-  first 100 names as students see them, and `equal` the names that occur twice. With a `question`
+  the class has. The response has `names`, `left_out` and `note`. Each of the `others` makes one of
+  the names `known`, and the rest are `new`. `short` has the first 100 names, or with `only_new` the
+  new ones, as students see them, and `equal` those that would occur twice. With a `question`
   (`heading`, `columns`, `text`) they are a guess: answer with `header` or `no_header`, and
   `columns`, each `given`, `family` or empty.
 """
@@ -32,6 +34,7 @@ from gaia_grpc.files.questions.tables import Reading
 from gaia_grpc.files.unknown_headings import Answer
 from gaia_grpc.web.messages import MAX_JOINED, MAX_TEXT, Request, plain_all
 from gaia_grpc.web.signin.names import Names, short_names, typed_name
+from gaia_grpc.web.topics.own_classes import name_key
 
 MAX_READINGS = 8
 """At once, each in a process. A teacher has one of them."""
@@ -45,7 +48,10 @@ async def read_set(client: Client, request: Request, names: Names) -> dict[str, 
     """Returns the questions of a file, and why lines are left out."""
     words = request.texts_by_key("words")
     true_false = words.get("true", "True"), words.get("false", "False")
-    reading = Reading(request.texts("columns"), request.text("key"), _has_header(request))
+    has_comma = request.flag("decimal_comma") if "decimal_comma" in request else None
+    reading = Reading(
+        request.texts("columns"), request.text("key"), _has_header(request), has_comma
+    )
     reader = partial(question_sets.read_set, true_false=true_false, reading=reading)
     found = await _read(request, partial(reader, as_bank=request.flag("bank")))
     return {
@@ -64,14 +70,26 @@ async def read_names(client: Client, request: Request, names: Names) -> dict[str
     others = request.texts("others")[:MAX_PREVIEWED]
     answer = Answer(_has_header(request), request.texts("columns"))
     found = await _read(request, partial(read_class_list, answer=answer))
-    new = found.names[:MAX_PREVIEWED]
-    whole = {f"{at:03}": typed_name(text) for at, text in enumerate([*others, *new])}
+    known, new = _divide(found.names, others)
+    added = (new if request.flag("only_new") else found.names)[:MAX_PREVIEWED]
+    whole = {f"{at:03}": typed_name(text) for at, text in enumerate([*others, *added])}
     short, counts = short_names(whole), Counter(each.full.casefold() for each in whole.values())
     spellings = {each.full.casefold(): each.full for each in whole.values()}
     return asdict(found) | {
+        "known": known,
+        "new": new,
         "short": [short[each] for each in whole][len(others) :],
         "equal": [name for key, name in spellings.items() if name and counts[key] > 1],
     }
+
+
+def _divide(names: list[str], others: list[str]) -> tuple[list[str], list[str]]:
+    """Returns the names that `others` has, and the rest. A second Anna in a list is a new one."""
+    left, known, new = Counter(map(name_key, others)), list[str](), list[str]()
+    for each in names:
+        left[key := name_key(each)] -= 1
+        (new if left[key] < 0 else known).append(each)
+    return known, new
 
 
 def _has_header(request: Request) -> bool | None:

@@ -7,10 +7,15 @@ Fields on the socket:
   one of `cells`: its kind and the last three numbers. In `total`, open homework counts only as
   unmarked.
 - `export_results`: `classroom_id`; optional `time_zone`, `order`, `decimal_comma`, `semicolons` and
-  `words`. The response has `csv`.
+  `words`. The response has `csv`. With `with_scores` it also has the same figures as `scores`, in
+  the form of `read_results`.
+- `count_answers`: `classroom_id`. The response has `counts`: each student's answers in the class,
+  including those whose texts were deleted.
 """
 
 import asyncio
+from collections import Counter
+from collections.abc import Iterable
 from typing import Any
 
 from gaia_grpc.client import Client
@@ -28,8 +33,12 @@ _PAGE_SIZE = 200
 async def read_results(client: Client, request: Request, names: Names) -> dict[str, Any]:
     """Returns the `sets` that are columns, and for each student her `total` and `cells`."""
     table = await _read(client, request)
+    return await _scores(table, await named_students(client, request, names, table.student_ids))
+
+
+async def _scores(table: ResultTable, student_ids: Iterable[str]) -> dict[str, Any]:
     columns, students = table.columns(), []
-    for student_id in await named_students(client, request, names, table.student_ids):
+    for student_id in student_ids:
         cells = table.row(student_id, columns)
         total = total_of(cells, columns)
         students.append({"student_id": student_id, "total": total, "cells": cells})
@@ -46,7 +55,20 @@ async def export_results(client: Client, request: Request, names: Names) -> dict
     named = await named_students(client, request, names, table.student_ids)
     title = await title_of(client, request.text("classroom_id"))
     columns, rows = table.sheet(named, title, request.texts_by_key("words"), zone)
-    return await csv_response(request, columns, rows)
+    scores = {"scores": await _scores(table, named)} if request.flag("with_scores") else {}
+    return await csv_response(request, columns, rows) | scores
+
+
+async def count_answers(client: Client, request: Request, names: Names) -> dict[str, Any]:
+    """Returns how many answers the removal of each student would delete."""
+    classroom_id, counts = request.text("classroom_id", required=True), Counter[str]()
+    async for result in client.sets.results(classroom_id, page_size=_PAGE_SIZE):
+        counts[result.student_id] += sum(each.tries for each in result.questions)
+    questions = [each async for each in client.questions.list(classroom_id)]
+    for question_id in (each.question_id for each in questions if not each.set_id):
+        answers = client.answers.list(classroom_id, question_id=question_id, page_size=_PAGE_SIZE)
+        counts.update([each.student_id async for each in answers])
+    return {"counts": counts}
 
 
 async def _read(client: Client, request: Request) -> ResultTable:

@@ -1,10 +1,4 @@
-"""The sets of a class, the answers to one, who has joined, and what a teacher does with them.
-
-Fields on the socket:
-
-- `find_copies`: `classroom_id`, `set_id`, and up to 50 `classroom_ids`. The response has `copies`:
-  their sets with the same title and another right answer.
-"""
+"""The sets of a class, the answers to one, who has joined, and what a teacher does with them."""
 
 import asyncio
 from abc import abstractmethod
@@ -34,7 +28,6 @@ from gaia_grpc.web.topics.presence import Presence, read_presence
 
 ROSTER_INTERVAL_S = 5.0
 LONG_WAIT_S = 50.0
-MAX_SEARCHED_CLASSES = 50
 
 
 class Students(NamedTuple):
@@ -203,7 +196,10 @@ def value_of(text: str, question: answer_pb2.Question, decimal_comma: bool) -> s
     if question.kind != answer_pb2.QUESTION_KIND_NUMBER:
         return ""
     try:
-        return str(read_number(text, unit=question.number.unit, decimal_comma=decimal_comma).value)
+        unit = question.number.unit
+        return str(
+            read_number(text, unit=unit, decimal_comma=decimal_comma, was_accepted=True).value
+        )
     except InvalidArgumentError:
         return ""  # the unit may have changed since
 
@@ -267,23 +263,6 @@ async def assign_set(client: Client, visitor: Visitor, request: Request) -> dict
         request_id=request.text("request_id"),
     )
     return {"set": plain(assigned)}
-
-
-async def find_copies(client: Client, request: Request, names: Names) -> dict[str, Any]:
-    """Returns the sets of `classroom_ids` with this set's title and a differing right answer."""
-    own, copies = await client.sets.get(*subject_of(request)), []
-    right = {(each.text, *sorted(each.choices)): each.references for each in own.questions}
-    for classroom_id in request.texts("classroom_ids")[:MAX_SEARCHED_CLASSES]:
-        with suppress(NotFoundError):
-            sets = [each async for each in client.sets.list(classroom_id)]
-            for each in (at for at in sets if at.title == own.set.title):
-                questions = (await client.sets.get(classroom_id, each.set_id)).questions
-                if any(
-                    right.get((at.text, *sorted(at.choices)), at.references) != at.references
-                    for at in questions
-                ):
-                    copies.append({"classroom_id": classroom_id, "set_id": each.set_id})
-    return {"copies": copies}
 
 
 async def copy_set(client: Client, visitor: Visitor, request: Request) -> dict[str, Any]:

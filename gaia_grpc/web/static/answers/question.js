@@ -14,7 +14,8 @@ const DOCK_PX = 80;
 const STEPS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };
 const KEYS = { 1: "correct", 2: "wrong", 3: "hint" };
 
-// Choices and numbers are marked at the hand-in, and free answers never.
+// Choices and numbers are marked at the hand-in, and free answers never. A correction of the unit or
+// form may still leave a number to the teacher.
 const isJudged = ({ kind = "QUESTION_KIND_TEXT" }) => kind === "QUESTION_KIND_TEXT";
 
 export function Question({ socket, classroomId, question, stored, marking, onEdit }) {
@@ -58,7 +59,7 @@ export function Question({ socket, classroomId, question, stored, marking, onEdi
   return html`<${UsualHint.Provider} value=${question.hint}>
     <${Head} question=${question} answers=${marks.answers} onEdit=${onEdit} />
     <div class="lists" ...${layout.listeners}>
-      ${(isJudged(question) || !byId.size) && html`<${Open} layout=${layout} byId=${byId} onMark=${mark} />`}
+      ${(isJudged(question) || !byId.size || cards.length > 0) && html`<${Open} layout=${layout} byId=${byId} onMark=${mark} />`}
       <${Marked} answers=${below} byId=${byId} onMark=${mark} />
     </div>
     ${hinted && html`<${HintForm} card=${hinted} onClose=${() => setHinted(null)} onSave=${(hint) => mark(hinted, "wrong", hint)} />`}

@@ -1,4 +1,4 @@
-// Copies of a set in other classes: makes one, and points at those with another right answer.
+// Copies of a set in other classes: makes one, and points at those that mark an answer differently.
 import { useEffect, useState } from "preact/hooks";
 import { classes, followClasses } from "../board/data.js";
 import { pageAddress } from "../cell.js";
@@ -47,17 +47,22 @@ export function Copy(props) {
  * @param {BodyProps} props
  */
 export function StaleCopies(props) {
-  const { socket, found, classroomId, setId } = props;
+  const { socket, set, classroomId, setId } = props;
   const action = useAct(socket, classroomId);
   const names = useClasses(props);
   const [copies, setCopies] = useState(/** @type {SetCopy[]} */ ([]));
-  const right = JSON.stringify([...found.questions.values()].map((each) => each.references));
   const others = [...names.keys()].filter((each) => each !== classroomId);
   useEffect(() => {
     if (!others.length) return;
     const fields = { set_id: setId, classroom_ids: others.slice(0, MAX_CLASSES) };
-    void action.act("find_copies", fields).then((done) => setCopies(done?.copies ?? []));
-  }, [right, others.join("\n")]);
+    let isWanted = true;
+    void action
+      .act("find_copies", fields)
+      .then((done) => isWanted && setCopies(done?.copies ?? []));
+    return () => {
+      isWanted = false;
+    };
+  }, [set?.version, others.join("\n")]);
   return (
     copies.length > 0 &&
     html`<div class="box stack" role="status">

@@ -1,6 +1,7 @@
 // The days on which the answers and the scores of a set will be deleted.
+import { answersAddress } from "../cell.js";
 import { html } from "../html.js";
-import { calendarDayOf, sets as words } from "../words.js";
+import { answers, calendarDayOf, sets as words } from "../words.js";
 import { outcomeOf } from "./progress.js";
 
 /** @import { Found, QuestionSet } from "./types.js" */
@@ -41,9 +42,10 @@ export function Expiry({ set: { answersExpireMs, resultsExpireMs }, now }) {
  */
 export function Unmarked({ set: { answersExpireMs }, found, now }) {
   if (!answersExpireMs || Number(answersExpireMs) >= now + WARNING_MS) return null;
-  const count = [...found.answers.values()].filter((each) => outcomeOf(each) === "open").length;
+  const open = [...found.answers.values()].filter((each) => outcomeOf(each) === "open");
   return (
-    count > 0 &&
-    html`<p class="box expiry"><mark>${words.markSoon(count, dayOfDeletion(answersExpireMs, now))}</mark></p>`
+    open[0] &&
+    html`<p class="box expiry"><mark>${words.markSoon(open.length, dayOfDeletion(answersExpireMs, now))}</mark>
+      ${" "}<a href=${answersAddress(open[0].classroomId, open[0].questionId)}>${answers.title}</a></p>`
   );
 }

@@ -40,6 +40,7 @@ export function Import({ socket, classroomId, decimalComma, room, onRead, onClos
       classroom_id: classroomId,
       words: words.trueFalse,
       bank: true,
+      decimal_comma: decimalComma,
       ...asked.reading,
     };
     upload(socket, "read_set", asked.source, fields).then(

@@ -98,6 +98,22 @@ function Change(props) {
       .filter((each) => !leaving.includes(each.studentId))
       .map((each) => entryOf(typed, each.studentId) ?? each.name ?? ""),
   );
+  /** @param {(counts: Record<string, number>) => string} ask Gets each student's number of answers. */
+  const confirmLoss = async (ask) => {
+    const done = await action.act("count_answers");
+    return done && confirm(ask(done.counts));
+  };
+  /** @param {Record<string, number>} counts */
+  const askAboutLeaving = (counts) =>
+    words.reallyRemove(
+      leaving.map((id) => words.withAnswers(fullNameOf(id), entryOf(counts, id) ?? 0)),
+    );
+  /** @param {Record<string, number>} counts */
+  const askAboutClass = (counts) =>
+    words.reallyDeleteClass(
+      className,
+      Object.values(counts).reduce((sum, each) => sum + each, 0),
+    );
   /** @param {FormEvent<{ title?: HTMLInputElement }>} event */
   const save = async (event) => {
     event.preventDefault();
@@ -112,7 +128,7 @@ function Change(props) {
     );
     const title = event.target.elements.title?.value.trim() ?? className;
     if (isOwn && [title, ...Object.values(names)].includes("")) return action.refuse(EMPTY);
-    if (leaving.length && !confirm(words.reallyRemove(leaving.map(fullNameOf)))) return;
+    if (leaving.length && !(await confirmLoss(askAboutLeaving))) return;
     const change = {
       name: title === className ? "" : title,
       names,
@@ -122,15 +138,18 @@ function Change(props) {
     if (await action.act("put_own_class", change)) go(pageAddress("sets", classroomId));
   };
   const remove = async () =>
-    confirm(words.reallyDeleteClass(className)) &&
+    (await confirmLoss(askAboutClass)) &&
     (await action.act("delete_own_class")) &&
     go(inCell("/"), { replace: true });
   /** @param {Member} member */
   const row = ({ studentId: id, name = "" }) => {
     const isLeaving = leaving.includes(id);
+    // Students with one name pick it by a number, which is no part of what was typed.
+    const [, number] = / (\d+)$/.exec(fullNameOf(id)) ?? [];
     return html`<li key=${id} class="do">
       <input value=${entryOf(typed, id) ?? name} placeholder=${name ? "" : fullNameOf(id)} aria-label=${words.nameOf(fullNameOf(id))} maxlength=${LONGEST_NAME} required=${isOwn}
         disabled=${isLeaving} autocomplete="off" dir="auto" translate="no" onInput=${(/** @type {FieldEvent} */ event) => setTyped({ ...typed, [id]: event.target.value })} />
+      ${number && name && !name.includes(number) && html`<small>${number}</small>`}
       ${
         isOwn &&
         html`<button type="button" class="bare" onClick=${() => setLeaving(isLeaving ? leaving.filter((each) => each !== id) : [...leaving, id])}>

@@ -1,5 +1,6 @@
 // /results/CLASS: the scores of the term, students by sets.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { useAnswers } from "../answers/data.js";
 import { icon } from "../board/draw.js";
 import { fullNameOf } from "../board/names.js";
 import { pageAddress } from "../cell.js";
@@ -12,7 +13,9 @@ import { Bar, Frame, Refusal } from "./frame.js";
 
 /** @import { BodyProps, PageProps, QuestionSet, Refused, ScoreCell, ScoreRow, Scores } from "./types.js" */
 
-const REFRESH_MS = 30_000;
+const REFRESH_MS = 30_000; // no topic tells of changes among the scores of deleted answers
+const PAUSE_A_READ = 4; // a read covers the whole term, so a long one gets a long pause
+const LONGEST_PAUSE_MS = 3_000;
 const SETS_A_PAGE = 7; // as many as fit across a sheet of paper
 
 /** @param {PageProps} props */
@@ -20,34 +23,49 @@ export const Page = ({ parts: [classroomId], ...others }) =>
   html`<${Frame} Body=${Results} classroomId=${classroomId} ...${others} />`;
 
 /**
- * Reads the table now, after a break or a change of the class, and again while the page is visible.
+ * Reads the table after each change of the class, its sets or its answers, while the page is visible.
  * @param {BodyProps} props
  */
 function useScores({ socket, classroomId, found, state: connection }) {
   const [state, setState] = useState(/** @type {{ scores?: Scores, refusal?: Refused }} */ ({}));
+  const counted = useAnswers(socket, classroomId);
+  const reader = useRef({ isStale: false, isBusy: false }).current;
+  /** @param {Scores} scores */
+  const show = (scores) => setState({ scores });
+  const refresh = async () => {
+    reader.isStale = true;
+    while (reader.isStale && !reader.isBusy && !document.hidden) {
+      Object.assign(reader, { isStale: false, isBusy: true });
+      const beginMs = performance.now();
+      await socket
+        .act({ do: "read_results", classroom_id: classroomId })
+        .then(show, (/** @type {Refused} */ refusal) =>
+          setState((known) => ({ ...known, refusal })),
+        );
+      const pauseMs = Math.min(PAUSE_A_READ * (performance.now() - beginMs), LONGEST_PAUSE_MS);
+      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      reader.isBusy = false;
+    }
+  };
+  const ofClass = JSON.stringify([found.classroom?.studentIds, [...found.sets.values()]]);
+  useEffect(() => void refresh(), [connection.value.live, counted, ofClass]);
   useEffect(() => {
-    const read = () =>
-      socket.act({ do: "read_results", classroom_id: classroomId }).then(
-        (/** @type {Scores} */ scores) => setState({ scores }),
-        (/** @type {Refused} */ refusal) => setState((known) => ({ ...known, refusal })),
-      );
-    const refresh = () => document.hidden || read();
     const timer = setInterval(refresh, REFRESH_MS);
     document.addEventListener("visibilitychange", refresh);
-    void read();
     return () => {
+      reader.isStale = false;
       clearInterval(timer);
       document.removeEventListener("visibilitychange", refresh);
     };
-  }, [connection.value.live, found.classroom?.studentIds?.join()]);
-  return state;
+  }, []);
+  return { ...state, show };
 }
 
 /** @param {BodyProps} props */
 function Results(props) {
   const { socket, classroomId, className } = props;
   const action = useAct(socket, classroomId);
-  const { scores, refusal } = useScores(props);
+  const { scores, refusal, show } = useScores(props);
   const sets = scores?.sets ?? [];
   const students = [...(scores?.students ?? [])].sort((a, b) =>
     byName(fullNameOf(a.student_id), fullNameOf(b.student_id)),
@@ -55,12 +73,15 @@ function Results(props) {
   const save = async () => {
     const done = await action.act("export_results", {
       in_parts: true,
+      with_scores: true,
       order: orderOf(students.map((each) => each.student_id)),
       time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
       ...dialect,
       words: { ...words.columns, ...words.cells },
     });
-    if (done) saveCsv(`${className} - ${words.results}`, done.csv);
+    if (!done) return;
+    show(done.scores);
+    saveCsv(`${className} - ${words.results}`, done.csv);
   };
   const columns = [...sets.entries()].reverse();
   const starts = sets.map((_, at) => at).filter((at) => at % SETS_A_PAGE === 0);

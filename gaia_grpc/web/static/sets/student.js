@@ -1,12 +1,13 @@
 // All tries of one student in a set, beside the grid.
 import { useEffect, useRef } from "preact/hooks";
+import { isMine } from "../answers/data.js";
 import { shown } from "../answers/piles.js";
 import { me } from "../board/data.js";
 import { icon } from "../board/draw.js";
 import { fullNameOf, nameOf } from "../board/names.js";
 import { studentAddress } from "../cell.js";
 import { html, withName } from "../html.js";
-import { answers, dayOf, sets as words } from "../words.js";
+import { answers, board, dayOf, sets as words } from "../words.js";
 import { CHOICE, CLOSED, hasLostAnswers, membersOf, setShown, shownIds } from "./data.js";
 import { FreeName } from "./devices.js";
 import { outcomeOf } from "./progress.js";
@@ -34,8 +35,11 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
   const written = questions
     .map((question, at) => ({ question, at, all: tries(question.questionId).get(id) }))
     .filter((each) => each.all);
+  const count = written
+    .flatMap((each) => each.all ?? [])
+    .reduce((sum, each) => sum + (each.deletedTries ?? 1), 0);
   const again = () =>
-    confirm(words.reallyAgain(fullNameOf(id))) &&
+    confirm(words.reallyAgain(fullNameOf(id), count)) &&
     action.act("remove_answers", { set_id: set.setId, student_id: id });
   const mayKnow = written.length > 0 && (set.showsRightAnswers || set.revealedQuestionIds);
   const reopen = () =>
@@ -69,9 +73,12 @@ export function Student({ id, found, set, classroomId, questions, tries, isAskin
 function Try({ answer, mayShow, action }) {
   const { answerId: id } = answer;
   const isShown = shownIds(answer.classroomId).includes(id);
+  /** @param {"correct" | "wrong" | "undo"} verdict */
+  const mark = (verdict) =>
+    action.act("mark_answers", { answer_ids: [id], verdict, teacher_id: me.value });
   /** @param {"correct" | "wrong"} verdict */
-  const button = (verdict) => html`<button aria-describedby=${id}
-    onClick=${() => action.act("mark_answers", { answer_ids: [id], verdict, teacher_id: me.value })}>${icon(SIGNS[verdict])} ${answers.verdicts[verdict]}</button>`;
+  const button = (verdict) =>
+    html`<button aria-describedby=${id} onClick=${() => mark(verdict)}>${icon(SIGNS[verdict])} ${answers.verdicts[verdict]}</button>`;
   return html`<div class="try">
     <p id=${id} dir="auto"><${Sign} answer=${answer} /> <span translate="no">${shown(answer.text)}</span></p>
     ${
@@ -80,5 +87,6 @@ function Try({ answer, mayShow, action }) {
       onClick=${() => setShown(answer, !isShown)}>${icon("screen")}</button>`
     }
     ${outcomeOf(answer) === "open" && html`<p class="do">${button("correct")}${button("wrong")}</p>`}
+    ${isMine(answer) && html`<p class="do"><button class="bare" aria-describedby=${id} onClick=${() => mark("undo")}>${board.undo}</button></p>`}
   </div>`;
 }

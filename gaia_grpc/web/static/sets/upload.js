@@ -1,7 +1,7 @@
 // Hands a file or a pasted text to one of the web process's readers.
 import { me } from "../board/data.js";
 
-/** @import { Done, Socket } from "./types.js" */
+/** @import { Done, Refused, Socket } from "./types.js" */
 
 const MOST_BYTES = 2 ** 20;
 
@@ -32,5 +32,9 @@ export async function upload(socket, action, source, fields) {
   const file = typeof source === "string" ? new File([source], "") : source;
   if (file.size > MOST_BYTES) return Promise.reject({ reason: "FILE_TOO_LARGE" });
   const data = await base64Of(file);
-  return socket.act({ do: action, name: file.name, data, teacher_id: me.value || "", ...fields });
+  const request = { do: action, name: file.name, data, teacher_id: me.value || "", ...fields };
+  return socket.act(request).catch((/** @type {Refused} */ refusal) => {
+    const isText = refusal.reason === "UNKNOWN_ENCODING" && !/\.[ct]sv$/i.test(file.name);
+    return Promise.reject(isText ? { ...refusal, reason: "UNKNOWN_TEXT_ENCODING" } : refusal);
+  });
 }
