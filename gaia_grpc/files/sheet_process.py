@@ -6,9 +6,9 @@ has a process of its own, with caps on memory and time.
 
 The arguments are the characters of a row, and the fields of `Caps`. The workbook comes on stdin.
 Each line of the gzip on stdout is `{"name", "hidden"}` for a sheet, or for a row of that sheet
-`[number, cells, shown, rich]`. `shown` has `[place, text]` for each number whose format adds to its
-value; the text is null if the format could not be read. `rich` has `[place, HTML]`. A refusal is a
-line on stderr and the exit code `REFUSED`.
+`[number, cells, shown, rich]`. `shown` has `[place, text]` for each number with decimals, or whose
+format adds to its value. The text is empty without such a format, and null if the format could not
+be read. `rich` has `[place, HTML]`. A refusal is a line on stderr and the exit code `REFUSED`.
 """
 
 import datetime
@@ -160,6 +160,8 @@ def _shown(
             yield place, None
         elif code := formats.get((number, left + place)):
             yield place, number_formats.shown(float(cell), code)
+        elif not cell.is_integer():
+            yield place, ""
 
 
 def _text(cell: object) -> str:

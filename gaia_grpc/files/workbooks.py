@@ -57,6 +57,10 @@ class Sheet:
         """Returns the columns with a number whose format could not be read."""
         return {place for _, _, shown, _ in self._lines() for place, text in shown if text is None}
 
+    def numbers(self) -> set[tuple[int, int]]:
+        """Returns the row and place of the numbers, except whole ones without a format."""
+        return {(row, place) for row, _, shown, _ in self._lines() for place, _ in shown}
+
     def rich(self) -> dict[tuple[int, int], str]:
         """Returns the HTML of the cells in which a part has a format, by row and place."""
         return {(row, place): text for row, _, _, rich in self._lines() for place, text in rich}

@@ -13,7 +13,7 @@ from gaia_grpc.files import grids
 from gaia_grpc.files.questions.drafts import KINDS, LEFT_OUT, NOTES
 from gaia_grpc.files.questions.sets import read_set, write_set
 from gaia_grpc.files.questions.tables import Reading
-from tests.support.saved_files import saved_forms, to_workbook, to_zip
+from tests.support.saved_files import cell_row, saved_forms, to_sheets, to_workbook, to_zip
 
 GIFT = r"""// Made for this test.
 $CATEGORY: $course$/Ice
@@ -193,11 +193,29 @@ def test_two_gift_questions_that_begin_with_the_right_choice_are_sorted_with_a_n
     assert told(found.notes) == [(0, "sorted")]
 
 
-@pytest.mark.parametrize("right", ["3.142", "3,142"])
-def test_a_workbook_for_a_set_with_the_comma_keeps_the_points_of_its_numbers(right):
-    workbook = to_workbook([["question", "right"], ["Pi?", right]])
-    found = read_set("a.xlsx", workbook, reading=Reading(decimal_comma=True))
-    assert (found.questions[0].references, found.decimal_comma) == ([right], "," in right)
+@pytest.mark.parametrize(
+    ("cells", "decimal_comma", "right"),
+    [
+        (["16.000"], True, []),
+        (["3,142"], True, ["3,142"]),
+        ([3.142], True, ["3,142"]),
+        ([3.142, "3,142", "16.000"], True, ["3,142", "3,142"]),
+        ([0.5, "3,142", "16.000 m"], True, ["0,5", "3,142"]),
+        ([3.142, "0.25"], True, ["3.142", "0.25"]),
+        ([3.142, "0,25"], False, ["3,142", "0,25"]),
+        ([3.142, "16,000"], False, ["3.142"]),
+    ],
+    ids=str,
+)
+def test_only_the_text_cells_of_a_workbook_have_a_decimal_sign(cells, decimal_comma, right):
+    rows = cell_row(1, "question,right")
+    for at, each in enumerate(cells, 2):
+        row = cell_row(at, "How much?,").replace("<t></t>", f"<t>{each}</t>")
+        number = row.replace(f't="inlineStr"><is><t>{each}</t></is>', f"><v>{each}</v>")
+        rows += row if isinstance(each, str) else number
+    found = read_set("a.xlsx", to_sheets({"A": rows}), reading=Reading(decimal_comma=decimal_comma))
+    assert [each.references[0] for each in found.questions] == right
+    assert [each.code for each in found.left_out] == ["unclear_number"] * (len(cells) - len(right))
 
 
 def test_kahoots_workbook_gives_choices():

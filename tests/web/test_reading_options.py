@@ -146,8 +146,13 @@ async def test_the_fields_of_read_set(read):
         ("question\tright\nA\t3,142\nB\t16.000", True, ["3,142"]),
         ("question\tright\nA\t3.142\nB\t0.5", True, ["3.142", "0.5"]),
         ("question,kind,right,tolerance,unit,form\nA,number,3.142,,,", True, ["3.142"]),
+        (
+            "question\tkind\tright\ttolerance\tunit\tform\nA\tnumber\t3,142\nB\tnumber\t16.000",
+            True,
+            ["3,142"],
+        ),
     ],
-    ids=["point", "comma", "its numbers show another", "saved by GAIA"],
+    ids=["point", "comma", "its numbers show another", "saved by GAIA", "saved, and then pasted"],
 )
 async def test_the_sign_of_the_set_counts_unless_the_table_shows_its_own(
     read, table, decimal_comma, right

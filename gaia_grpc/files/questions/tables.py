@@ -88,6 +88,8 @@ class QuestionTable:
     def __init__(self, grid: grids.Grid, reading: Reading, true_false: tuple[str, str]) -> None:
         self._grid, self._true_false = grid, true_false
         self._decimal_comma = reading.decimal_comma
+        self._values: set[tuple[int, str]] = set()
+        """The numbers that a workbook holds as such, with their lines."""
         self._left_out: list[Remark] = []
         self._notes: list[Remark] = []
         header, records = self._divide(reading.header)
@@ -161,6 +163,8 @@ class QuestionTable:
             row = _Row(line, defaultdict(list))
             for column in read:
                 row.cells[column.role].append(self._text(line, column, column.cells[at]))
+                if (line, column.place) in self._grid.numbers:
+                    self._values.add((line, split_unit(column.cells[at])[0]))
             for role in ("choice", "mark"):
                 texts = dict(zip(places, row.cells[role], strict=False))
                 row.cells[role] = [
@@ -219,25 +223,35 @@ class QuestionTable:
                 notes.append(Remark(0, "no_choice_columns"))
         return notes + self._notes
 
-    def has_decimal_comma(self, drafts: Sequence[Draft]) -> bool:
-        """The numbers tell it, or else the set or the separator; then 1.250 gets a note."""
+    def settle_sign(self, drafts: Sequence[Draft]) -> bool:
+        """Returns whether the table has the decimal comma, and gives it to a workbook's numbers."""
         numbers = [each for each in drafts if each.kind == "number"]
-        shown = {decimal_sign(at) for each in numbers for at in (*each.right, each.tolerance)} - {
-            ""
-        }
+        has_comma = self._has_comma(numbers)
+        for each in numbers if has_comma else ():
+            each.tolerance, *each.right = (
+                text.replace(".", ",") if (each.line, text) in self._values else text
+                for text in (each.tolerance, *each.right)
+            )
+        return has_comma
+
+    def _has_comma(self, numbers: Sequence[Draft]) -> bool:
+        """Numbers in texts tell it, or else the set or the separator; then 1.250 gets a note."""
+        texts = [
+            (each, text)
+            for each in numbers
+            for text in (*each.right, each.tolerance)
+            if (each.line, text) not in self._values
+        ]
+        shown = {decimal_sign(text) for _, text in texts} - {""}
         if len(shown) == 1:
             return shown == {","}
-        has_semicolons = self._grid.separator == ";"
-        if is_own(self._columns):
-            return has_semicolons
-        unclear = [(each, at) for each in numbers for at in filter(_THOUSAND.fullmatch, each.right)]
-        for each, text in unclear:
-            each.note("decimal", value=text)
-        if self._decimal_comma is None:
-            return has_semicolons
-        # A workbook's numbers come with a point, whatever its spreadsheet shows.
-        has_points = not self._grid.separator and any("." in text for _, text in unclear)
-        return self._decimal_comma and not has_points
+        separator = self._grid.separator
+        if is_own(self._columns) and separator in (";", ","):
+            return separator == ";"
+        for each, text in texts:
+            if _THOUSAND.fullmatch(text):
+                each.note("decimal", value=text)
+        return separator == ";" if self._decimal_comma is None else self._decimal_comma
 
     def __iter__(self) -> Iterator[Draft | Remark]:
         """Yields each question, or why it is left out."""
