@@ -161,6 +161,12 @@ async def test_the_sign_of_the_set_counts_unless_the_table_shows_its_own(
     assert [each["references"][0] for each in found["questions"]] == right
 
 
+async def test_a_known_name_may_be_typed_in_other_ways_but_not_with_other_accents(read):
+    others = ["José Berg", "Sam O'Brien", "Hà"]
+    found = await read("read_names", "", "Jose\u0301  BERG\nSam O\u2019Brien\nHạ", others=others)
+    assert (len(found["known"]), found["new"]) == (2, ["Hạ"])
+
+
 async def test_the_fields_of_read_names(read):
     table = "Eleve;Patronyme\nAna;Berg\nBen;Ott\n"
     for fields, names in [
