@@ -151,16 +151,13 @@ class ProjectorFeed(SetWatch):
         ids = [each for each in found.question_ids if each in self._questions]
         for key in {*ids} - self._counted.keys():
             answers = [each for _, each in sorted(self._answers[key].items())]
-            self._counted[key] = self._count(self._questions[key], answers, found.decimal_comma)
+            self._counted[key] = self._count(self._questions[key], answers)
         questions = [self._counted[each] for each in ids]
         shown = self._led_sets().get(self._set_id, found)
         self.put("set", {"": {**_heading(shown), "questions": questions}})
 
     def _count(
-        self,
-        question: answer_pb2.Question,
-        answers: Sequence[answer_pb2.Answer],
-        decimal_comma: bool,
+        self, question: answer_pb2.Question, answers: Sequence[answer_pb2.Answer]
     ) -> dict[str, Any]:
         tries = defaultdict(list)
         for each in answers:
@@ -187,7 +184,7 @@ class ProjectorFeed(SetWatch):
             "deleted": len(deleted),
             "choices": [[each, texts[each]] for each in question.choices],
             "outcomes": Counter(outcomes),
-            "wrong_numbers": _wrong_numbers(question, answers, decimal_comma),
+            "wrong_numbers": _wrong_numbers(question, answers),
             # In the order of the hand-ins they would tell who was quick.
             "texts": sorted({e.text for e in answers if e.answer_id in self._screen.answer_ids}),
         }
@@ -204,7 +201,7 @@ def _heading(found: answer_pb2.QuestionSet) -> dict[str, Any]:
 
 
 def _wrong_numbers(
-    question: answer_pb2.Question, answers: Sequence[answer_pb2.Answer], decimal_comma: bool
+    question: answer_pb2.Question, answers: Sequence[answer_pb2.Answer]
 ) -> list[tuple[str, int]]:
     """Returns the wrong values that most students tried. That of one alone would point at her."""
     if question.kind != answer_pb2.QUESTION_KIND_NUMBER:
@@ -215,7 +212,7 @@ def _wrong_numbers(
             writers[each.text.strip()].add(each.student_id)
     values: dict[str, tuple[str, set[str]]] = {}
     for text in sorted(writers, key=lambda each: (-len(writers[each]), len(each), each)):
-        if value := value_of(text, question, decimal_comma):
+        if value := value_of(text, question):
             values.setdefault(value, (text, set()))[1].update(writers[text])
     shared = Counter({text: len(ids) for text, ids in values.values() if len(ids) > 1})
     return shared.most_common(MAX_WRONG_NUMBERS)

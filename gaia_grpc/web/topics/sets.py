@@ -186,20 +186,16 @@ class SetFeed(SetWatch):
         shown, question = plain(answer), self._questions.get(answer.question_id)
         if question is None or answer.mark.verdict != answer_pb2.VERDICT_WRONG:
             return shown
-        decimal_comma = self._sets.get(question.set_id, answer_pb2.QuestionSet()).decimal_comma
-        value = value_of(answer.text, question, decimal_comma)
+        value = value_of(answer.text, question)
         return shown | {"value": value} if value else shown
 
 
-def value_of(text: str, question: answer_pb2.Question, decimal_comma: bool) -> str:
+def value_of(text: str, question: answer_pb2.Question) -> str:
     """Returns one text for all ways to write a number; nothing if it is no number."""
     if question.kind != answer_pb2.QUESTION_KIND_NUMBER:
         return ""
     try:
-        unit = question.number.unit
-        return str(
-            read_number(text, unit=unit, decimal_comma=decimal_comma, was_accepted=True).value
-        )
+        return str(read_number(text, unit=question.number.unit, was_accepted=True).value)
     except InvalidArgumentError:
         return ""  # the unit may have changed since
 
