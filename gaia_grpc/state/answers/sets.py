@@ -15,6 +15,7 @@ from gaia_grpc.state.answers.record import RECORD_BYTES, Answer, Question
 from gaia_grpc.state.answers.scores import Scores
 from gaia_grpc.state.answers.table import AnswerTable, full
 from gaia_grpc.state.base import page_tokens, refusal
+from gaia_grpc.state.base.commands import NEW_START_LEVEL
 from gaia_grpc.state.base.context import CommandHandler, Context, QueryHandler
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.base.snapshot import Part
@@ -204,11 +205,16 @@ class SetTable:
 
     def remove_answers(self, body: answer_record_pb2.RemoveAnswers) -> command_pb2.CommandResult:
         """Lets a student start again; counts the answers."""
-        questions = self._store.of_set(self._existing(body.classroom_id, body.set_id))
+        record = self._existing(body.classroom_id, body.set_id)
+        questions = self._store.of_set(record)
         answers = [answer for at in questions for answer in at.by_student.get(body.student_id, ())]
         if self._context.sees(body.classroom_id, body.student_id):
-            if self._answers.results.remove(body.set_id, body.student_id) or answers:
+            had_result = self._answers.results.remove(body.set_id, body.student_id)
+            if had_result or answers:
                 self._context.note_deletion()
+            if had_result and self._context.feature_level >= NEW_START_LEVEL:
+                # A watch of the whole class has no results, and no count of a question changes.
+                self._store.annotate_set(record, update_ms=self._context.now_ms)
         else:
             answers = []
         self._answers.take_back(body.classroom_id, answers)

@@ -9,7 +9,7 @@ from gaia.answer.v1.answer_pb2 import OUTCOME_RECEIVED as RECEIVED
 from gaia.answer.v1.answer_pb2 import OUTCOME_UNMARKED as UNMARKED
 from gaia.answer.v1.answer_pb2 import OUTCOME_WRONG as WRONG
 
-from gaia_grpc.state.base.commands import RESULTS_LEVEL
+from gaia_grpc.state.base.commands import NEW_START_LEVEL, RESULTS_LEVEL
 from tests.state.answers.sets import CHOICE, CLOSED, FREE, NUMBER, OPEN, TEXT, OwnClass
 from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.state.snapshots import restored
@@ -160,6 +160,18 @@ def test_results_stay_with_their_questions(room):
         [(1, RECEIVED), (1, UNMARKED), (2, RIGHT)],
         (1, 2, 1),
     )
+
+
+@pytest.mark.parametrize("level", [NEW_START_LEVEL, NEW_START_LEVEL - 1])
+def test_a_new_start_that_removes_a_result_updates_the_set_but_not_its_version(level):
+    room = OwnClass(level=level)
+    room.hand_in("0.75")
+    room.wait(TEXTS_MS)
+    before = room.stored_set()
+    room.do(remove_answers=room.set_ids | room.student("Ana"))
+    after = room.stored_set()
+    assert (after.update_ms > before.update_ms) == (level == NEW_START_LEVEL)
+    assert after.version == before.version
 
 
 DELETIONS = {

@@ -8,7 +8,7 @@ import pytest
 
 pytest.importorskip("playwright.async_api")
 
-from gaia.answer.v1.answer_pb2 import QUESTION_KIND_NUMBER, NumberRule, Question
+from gaia.answer.v1.answer_pb2 import QUESTION_KIND_NUMBER, NumberRule, Question, Result
 from playwright.async_api import expect
 
 from tests.web.browser import check_access
@@ -129,6 +129,23 @@ async def test_results_follow_answers_marks_and_sets(school):
         due_ms = (await client.sets.get(room.classroom_id, room.set_id)).set.update_ms + 3_600_000
         await client.sets.assign(room.classroom_id, room.set_id, due_ms=due_ms)
         await expect(page.locator(".on-screen thead th").last).to_contain_text("not in the total")
+
+
+async def test_results_follow_a_new_start_of_a_student_whose_texts_are_deleted(school):
+    client = school.client
+    room = await make_room(client, "again", ["Ana", "Ben"], QUESTIONS[2:3])
+    found = (await client.sets.get(room.classroom_id, room.set_id)).set
+    tally = {"question_id": found.question_ids[0], "tries": 1, "outcome": "OUTCOME_CORRECT"}
+    results = [Result(student_id=each, questions=[tally]) for each in room.ids.values()]
+    await client.sets.import_results(found, found, results)
+    async with school.teach(f"/results/{room.classroom_id}", "again") as kim:
+        page, scores = kim.page, kim.page.locator(".on-screen td:not(.total, .sets-done)")
+        await page.add_init_script(NO_POLLS)
+        await page.reload()
+        await expect(scores).to_have_text(["1/1", "1/1"])
+        await page.wait_for_timeout(1_500)  # the reads of the page's start
+        await client.sets.remove_answers(room.classroom_id, room.set_id, room.ids["Ana"])
+        await expect(scores).to_have_text(["not done", "1/1"])
 
 
 async def test_results_show_the_figures_of_a_download(school):

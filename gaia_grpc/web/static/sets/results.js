@@ -13,7 +13,7 @@ import { Bar, Frame, Refusal } from "./frame.js";
 
 /** @import { BodyProps, PageProps, QuestionSet, Refused, ScoreCell, ScoreRow, Scores } from "./types.js" */
 
-const REFRESH_MS = 30_000; // no topic tells of changes among the scores of deleted answers
+const REFRESH_MS = 30_000; // for a read that failed, and for changes that only an operator makes
 const PAUSE_A_READ = 4; // a read covers the whole term, so a long one gets a long pause
 const LONGEST_PAUSE_MS = 3_000;
 const SETS_A_PAGE = 7; // as many as fit across a sheet of paper
