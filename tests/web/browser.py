@@ -244,3 +244,17 @@ async def check_access(page: Page, *, also_wide: bool = False) -> None:
         ]
         assert not serious, f"{width} {scheme}: {serious}"
     await set_look(page, *WIDE_AND_LIGHT)
+
+
+async def change_messages(page, change):
+    """Reloads the page behind a proxy, which drops a message if `change` returns None for it."""
+
+    def relay(browser_end):
+        def pass_on(text):
+            if (message := change(json.loads(text), browser_end)) is not None:
+                browser_end.send(json.dumps(message))
+
+        browser_end.connect_to_server().on_message(pass_on)
+
+    await page.route_web_socket(re.compile("/ws$"), relay)
+    await page.reload()

@@ -1,8 +1,6 @@
 """Searches, lists and retries on the operator page of a secure cluster, as operator and reader."""
 
 import hashlib
-import json
-import re
 
 import pytest
 import pytest_asyncio
@@ -18,7 +16,7 @@ from gaia_grpc.client.task_specs import new_task
 from gaia_grpc.common.credentials import make_token
 from tests.support.doors import PUBLISH, batch, fetch, open_doors
 from tests.support.served_peer import eventually
-from tests.web.browser import check_access, open_browser, set_look, visit
+from tests.web.browser import change_messages, check_access, open_browser, set_look, visit
 from tests.web.lesson import until
 from tests.web.test_cluster_page import fail_tasks
 from tests.web.test_secure_cluster_page import School
@@ -52,20 +50,6 @@ async def school():
 async def search(page, text):
     await page.get_by_role("search").locator("input").fill(text)
     await page.keyboard.press("Enter")
-
-
-async def change_messages(page, change):
-    """Reloads the page behind a proxy, which drops a message if `change` returns None for it."""
-
-    def relay(browser_end):
-        def pass_on(text):
-            if (message := change(json.loads(text), browser_end)) is not None:
-                browser_end.send(json.dumps(message))
-
-        browser_end.connect_to_server().on_message(pass_on)
-
-    await page.route_web_socket(re.compile("/ws$"), relay)
-    await page.reload()
 
 
 async def test_an_operator_finds_a_students_tasks_and_a_reader_is_told_why_not(school):
@@ -120,6 +104,41 @@ async def test_a_search_shows_every_kind_that_matches(school):
         await rows.nth(1).get_by_role("link").click()
         await expect(page.locator("h1")).to_have_text(f"{chat} Pending")
     await client.sessions.deregister(session.session_id)
+
+
+async def test_a_search_that_found_nothing_shows_the_first_task_that_comes(school):
+    async with visit(school.browser, school.link("/cluster")) as operator:
+        page = operator.page
+        await search(page, "s-77")
+        await expect(page.locator("main p")).to_contain_text(["No task has this id"])
+        await school.doors.client.tasks.enqueue("hint", student_id="s-77")
+        await expect(page.locator("main tbody tr")).to_have_text(["Students-771"])
+
+
+async def test_a_search_opens_its_only_match_once_the_queue_is_known(school):
+    """A web process may send its first snapshot before it has read the queue."""
+    tasks = school.doors.client.tasks
+    task_id = (await tasks.enqueue("hint", student_id="s-78")).task_id
+    is_read = False
+
+    def without_queue(message, _):
+        return {**message, "queue": None} if "queue" in message and not is_read else message
+
+    async with visit(school.browser, school.link("/cluster")) as operator:
+        page = operator.page
+        await change_messages(page, without_queue)
+        await search(page, "s-78")
+        await expect(page.get_by_role("alert")).to_have_text("The queue could not be read yet.")
+        is_read = True
+        await tasks.enqueue("hint")
+        await expect(page.locator("tbody th")).to_have_text([task_id])
+
+
+async def test_a_long_number_is_searched_for_as_a_student_too(school):
+    task_id = (await school.doors.client.tasks.enqueue("hint", student_id="9" * 20)).task_id
+    async with visit(school.browser, school.link("/cluster")) as operator:
+        await search(operator.page, "9" * 20)
+        await expect(operator.page.locator("tbody th")).to_have_text([task_id])
 
 
 async def test_a_refused_feed_is_told_and_an_unknown_queue_is_not_empty(school):

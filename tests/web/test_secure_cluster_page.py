@@ -15,7 +15,8 @@ from playwright.async_api import expect
 from websockets.exceptions import ConnectionClosed
 
 from tests.support.doors import open_doors
-from tests.web.browser import check_access, open_browser, visit
+from tests.support.served_peer import eventually
+from tests.web.browser import change_messages, check_access, open_browser, visit
 from tests.web.support import open_socket
 from tests.web.test_cluster_page import fail_tasks
 
@@ -107,12 +108,35 @@ async def test_a_reader_is_offered_no_failover_and_sees_no_principals(school):
         await expect(page.locator("main")).to_contain_text("Your role does not see who has access")
 
 
+async def test_a_failover_whose_response_is_lost_is_not_repeated(school):
+    await school.heal()
+    responses = []
+
+    def lose_first(message, browser_end):
+        if message["type"] == "done":
+            responses.append(browser_end)
+            return message if len(responses) > 1 else None
+        return message
+
+    async with visit(school.browser, school.link("/cluster")) as operator:
+        page = operator.page
+        await change_messages(page, lose_first)
+        await page.get_by_role("button", name="Try a failover").click()
+        await eventually(lambda: responses)
+        await responses[0].close(code=1012)
+        await expect(
+            page.locator(".actions [role=alert], #peers ~ .do :text('leads')")
+        ).to_be_visible()
+        assert len(responses) == 1
+
+
 async def test_the_page_opens_without_a_majority_and_shows_only_the_peers(school):
     await school.lose_majority()
     async with visit(school.browser, school.link("/cluster/tasks", "reader")) as reader:
         page = reader.page
         await expect(page.locator("h1")).to_have_text(school.verdict)
         await expect(page.locator("h2")).to_have_text(["Peers"])
+        await expect(page.locator(".notice")).to_have_count(0)
         await check_access(page)
     async with open_socket(school.doors.web, school.tokens["operator"]) as socket:
         await socket.send(type="subscribe", id="a", topic="cluster")

@@ -19,6 +19,8 @@ const TEMPORARY = ["UNAVAILABLE", "UNKNOWN"];
 const REPEAT_MS = 10 * 60 * 1000;
 // A message may have 64 KiB, and a character takes up to 4 bytes.
 const PARTS = /[^]{1,15000}/gu;
+// Without a node_id, each transfer chooses another leader, whatever its request_id is.
+const mayRepeat = (request) => request.do !== "transfer" || Boolean(request.node_id);
 
 export class GaiaSocket {
   // `onState` gets the state after each change: { connected, live, writable, denied, teacherId, liveAt,
@@ -158,7 +160,7 @@ export class GaiaSocket {
       action.csv += message.text;
       return;
     }
-    if (message.type === "error" && (TEMPORARY.includes(message.code) || "retry_ms" in message)) {
+    if (message.type === "error" && mayRepeat(action.request) && (TEMPORARY.includes(message.code) || "retry_ms" in message)) {
       setTimeout(() => this.#sendAction(message.id), message.retry_ms ?? 1000);
       return;
     }
@@ -176,7 +178,7 @@ export class GaiaSocket {
   #sendAction(id) {
     const action = this.actions.get(id);
     if (!action || !this.state.connected) return;
-    if (action.sentAt && Date.now() - action.sentAt > REPEAT_MS) {
+    if (action.sentAt && (!mayRepeat(action.request) || Date.now() - action.sentAt > REPEAT_MS)) {
       this.actions.delete(id);
       action.reject({ type: "error", id, code: "UNKNOWN", message: "no answer in time" });
       return;

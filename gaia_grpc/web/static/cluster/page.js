@@ -52,7 +52,7 @@ export function Page({ parts: [table, taskId], socket, state, go }) {
       <${Clock} />
     </header>
     ${lostAt > 0 && html`<p class="notice" role="alert">${words.notLive(exactTimeOf(lostAt))}</p>`}
-    ${[...new Set(Object.values(refusals.value))].map((text) => text && html`<p key=${text} class="notice text" role="alert">${words.partMissing(text)}</p>`)}
+    ${!onlyStatus && [...new Set(Object.values(refusals.value))].map((text) => text && html`<p key=${text} class="notice text" role="alert">${words.partMissing(text)}</p>`)}
     ${isStopped && table && !onlyStatus && html`<${Outage} peers=${peers} />`}
     ${!peers ? html`<main><p>${common.connecting}</p></main>`
       : onlyStatus ? html`<${Status} socket=${socket} peers=${peers} />`

@@ -12,7 +12,7 @@ import { cluster, refusals, sessions, typeNames } from "./data.js";
  * @typedef {{ kind: string, name: string, address: string, count: number, hasMore?: boolean }} Match
  * @typedef {{ code?: string, message?: string, task?: { taskId: string } | null,
  *   tasks?: { taskId: string }[], page?: { has_more: boolean } }} Answer
- * @typedef {{ task?: Answer, student?: Answer, key?: Answer }} Answers
+ * @typedef {Record<string, Answer | undefined>} Answers By kind: task, student and key.
  */
 
 const NUMBER = /^(t-)?(\d{1,20})$/i;
@@ -58,11 +58,12 @@ function Found({ socket, go, text }) {
     ? matches.length === 1 && matches[0]?.address
     : prefix && taskAddress(taskId);
   const leadsTo = isKnown && !gaps.length && only;
+  const isSettled = isKnown && Boolean(cluster.value.queue); // a new feed may lack it for a moment
   const wasShown = useRef(false); // then it stays, whatever changes
   useLayoutEffect(() => {
     if (leadsTo && !wasShown.current) go(leadsTo, { replace: true });
-    wasShown.current ||= isKnown;
-  }, [isKnown]);
+    wasShown.current ||= isSettled;
+  }, [isSettled]);
   if (!isKnown) return html`<p>${common.connecting}</p>`;
   return html`<section class="matches" aria-labelledby="matches">
     <h1 id="matches" class="text">${words.searchFor(text)}</h1>
@@ -87,8 +88,7 @@ function useAnswers(socket, text, taskId) {
   useSubscription(() => {
     const ends = requests.map(([kind, request]) =>
       socket.subscribe(request, (/** @type {Answer & { type: string }} */ answer) => {
-        // A task that is added changes the order of a list, which brings a snapshot.
-        if (answer.type !== "changed") setAnswers((known) => ({ ...known, [kind]: answer }));
+        setAnswers((known) => ({ ...known, [kind]: withNews(known[kind], answer) }));
       }),
     );
     return () => {
@@ -97,6 +97,17 @@ function useAnswers(socket, text, taskId) {
   }, []);
   return requests.every(([kind]) => kind in answers) ? answers : null;
 }
+
+/**
+ * The first tasks of an empty list come as a change. Each further one brings a snapshot.
+ * @param {Answer | undefined} known
+ * @param {Answer & { type: string }} news
+ * @returns {Answer}
+ */
+const withNews = (known, news) =>
+  news.type === "changed"
+    ? { ...known, ...news, ...(known?.tasks?.length && { tasks: known.tasks }) }
+    : news;
 
 /**
  * @param {Answers} answers
