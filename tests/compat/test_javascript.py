@@ -371,7 +371,7 @@ async def test_a_device_that_a_release_has_remembered_shows_its_answers(lesson, 
     assert await room.held() == []
 
     await page.unroute_all()
-    code = (await client.joining.open(room.id)).code
+    code = (await client.joining.open(room.id, week=True)).code
     await page.goto(f"{lesson.doors.web.origin}/join#{code}")
     await choose_name(page, "Carla")
     await expect(page.locator("main")).to_contain_text("That it floats")

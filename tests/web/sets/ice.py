@@ -72,8 +72,8 @@ class Room:
             for each in metric_types:
                 buffer.record(each)
 
-    async def join(self, *names: str) -> None:
-        code = (await self.client.joining.open(self.classroom_id)).code
+    async def join(self, *names: str, week: bool = False) -> None:
+        code = (await self.client.joining.open(self.classroom_id, week=week)).code
         for name in names:
             earlier, self.keys[name] = self.keys.get(name, ""), secrets.token_hex(16)
             await self.client.joining.take(
