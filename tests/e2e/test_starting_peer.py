@@ -28,11 +28,13 @@ async def test_a_peer_that_loads_its_snapshot_rejects_no_valid_call():
             async with cluster.client(timeout=PATIENCE_S) as own:
                 buffer = own.metrics.buffer(student_id="zoë", app_name="math")
                 buffer.record("keypress")
-                await asyncio.gather(buffer.flush(), own.tasks.enqueue("essay", fair_key="5b"))
+                enqueued = own.tasks.enqueue("essay", fair_key="5b")
+                await asyncio.gather(buffer.flush(PATIENCE_S), enqueued)
 
         while not starting.done():
             calls.append(asyncio.create_task(use()))
-            await asyncio.wait([starting], timeout=0.1)
+            # At a fixed rate, a slow start gets ever more clients, and these slow it further.
+            await asyncio.wait([starting], timeout=max(0.1, len(calls) / 100))
         await asyncio.gather(starting, *calls)
         stored = (await client.metrics.aggregate("zoë", "math")).aggregate.metrics
         assert sum(each.count for each in stored) == len(calls)

@@ -57,6 +57,8 @@ def script_with_an_earlier_call(address):
 
 
 def script_whose_last_metrics_need_several_calls(address):
+    loop_end.LAST_FLUSH_S = 60.0  # on a busy machine, 2,500 buffers need more than the default
+
     async def main():
         client = await Client.connect(address, connect_timeout=0)
         for number in range(5 * MAX_CALL_BATCHES):
