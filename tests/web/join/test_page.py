@@ -402,6 +402,9 @@ async def test_a_code_asks_who_is_there_after_a_child_of_the_same_name(school, f
             await hand_in(page, room.code)
             await expect(page.locator("h1")).to_have_text("Who are you?")
             await pick(page, "Anna")
+        if not week:
+            await expect(page.locator(".outcome")).to_contain_text("Ask your teacher")
+            await confirm_all(six)
         await expect(page.locator(".outcome")).to_contain_text("4711")
 
 
