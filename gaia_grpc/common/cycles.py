@@ -8,7 +8,10 @@ _OWN_METHODS = ("_read_ready_cb", "_write_ready")
 
 
 def free_transport(transport: asyncio.BaseTransport) -> None:
-    """Drops the methods of itself that a closed transport keeps. One of uvloop has none."""
+    """Drops a closed transport's references to its own methods. One of uvloop has none.
+
+    Python 3.15.1 also drops them, once the protocol's `connection_lost` has returned.
+    """
     if transport.is_closing():
         for name in _OWN_METHODS:
             if hasattr(transport, name):

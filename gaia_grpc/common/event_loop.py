@@ -3,7 +3,7 @@
 grpcio's thread writes one byte to a socket for each completed operation. The loop then handles all
 completions, but reads only one byte. So it spins once for each of the others. Worse, after some
 hundred bytes the socket is full, and the thread blocks until the loop has read most of them. On a
-busy peer that held up all calls and streams for over a second.
+busy peer that can hold up all calls and streams for over a second.
 
 grpcio has no option for this, so its reader is wrapped, but only in tested versions.
 """

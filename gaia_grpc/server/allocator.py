@@ -1,7 +1,7 @@
 """Keeps glibc from giving the buffers of large messages back to the kernel after each use.
 
 A peer copies a large payload several times. Each copy in new pages costs a page fault for every
-4 KiB, which was a quarter of a busy leader's CPU time.
+4 KiB, which can take a quarter of a busy leader's CPU time.
 """
 
 import ctypes
