@@ -91,6 +91,19 @@ async def test_calls_that_have_arrived_begin_in_one_round_of_the_loop():
     assert len(set(began)) < 20
 
 
+async def test_a_flood_reaches_the_intake_although_its_first_calls_are_all_admitted():
+    """With its first requests alone, a busy peer would take so few calls that it holds none."""
+    async with serve(own_lanes=("/S/M",)) as (server, call):
+        await call(b"first", timeout=PATIENCE_S)
+        intake = server._server.intake
+        intake.hold = Mock(wraps=intake.hold)
+        calls = asyncio.gather(*(call(b"x", timeout=PATIENCE_S) for _ in range(1_000)))
+        while not calls.done():
+            time.sleep(0.02)  # noqa: ASYNC251  # the round of the log
+            await asyncio.sleep(0)
+        assert intake.hold.called
+
+
 async def test_a_call_is_served_whichever_request_gets_it(monkeypatch):
     """Tasks start in no promised order. Here each starts after those that were made later."""
     create_task, delays = asyncio.create_task, itertools.count(accepting.CALLS_AHEAD, -1)
