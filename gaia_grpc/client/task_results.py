@@ -1,19 +1,27 @@
 """Waits for a task. Returns its result, or raises an error that says what to do next."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
+import math
 from typing import Any
 
+from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
 from gaia.task.v1 import task_pb2
+from grpc.aio import UnaryUnaryMultiCallable
 
 from gaia_grpc.client.calls._text import counted
-from gaia_grpc.client.watches import TaskWatch
+from gaia_grpc.client.connection import Connection
+from gaia_grpc.client.peer import Peer
+from gaia_grpc.client.resources import duration
+from gaia_grpc.common.task_parts import HOLD_TYPE
 from gaia_grpc.errors import (
     NotFoundError,
+    OutcomeUnknownError,
+    OverloadedError,
     TaskCancelledError,
     TaskFailedError,
     TaskNotDoneError,
     TaskOutcomeError,
+    UnavailableError,
 )
 
 FINISHED = (
@@ -21,42 +29,48 @@ FINISHED = (
     task_pb2.TASK_STATE_FAILED,
     task_pb2.TASK_STATE_CANCELLED,
 )
-GONE = task_pb2.TASK_STATE_UNSPECIFIED
-"""State of a task in a watch when the cluster no longer keeps it."""
 DEADLINE_TEXT = "the deadline passed"
 """The cluster's `last_error` for a task that was not done in time."""
+WAIT_S = 50.0
+"""The wait of one call; proxies end a silent one after a minute. Pings find a frozen peer."""
+LAST_WAIT_S = 0.25
+"""A wait ends so long before the caller's timeout, whose error can then name the task's state."""
+MIN_INTERVAL_S = 0.1
+"""Between two calls for one task. A peer that stops responds without waiting."""
 
-Get = Callable[[], Awaitable[task_pb2.Task]]
-Watch = Callable[[], TaskWatch]
 
-
-async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) -> task_pb2.Task:
+async def finished(
+    connection: Connection,
+    request: task_pb2.GetTaskRequest,
+    timeout: float | None,
+    known: task_pb2.Task | None = None,
+    task_type: str = "",
+) -> task_pb2.Task:
     """Waits until a task is COMPLETED, FAILED or CANCELLED; returns it with its result.
 
-    The watch, whose peer may be behind, says when to read again. A task that it shows with a result
-    needs no read, since COMPLETED is final.
+    `known` is the task as it was just enqueued. It replaces the first read, which makes sure that a
+    peer responds and that the task has this type. From then on, no outage ends the wait.
 
     Raises:
         TaskNotDoneError: the task is still open after `timeout` seconds.
         NotFoundError: it never existed, or the cluster no longer keeps it.
     """
-    last: list[task_pb2.Task] = []
+    task = known if known is not None and known.state not in FINISHED else None
     try:
         async with asyncio.timeout(timeout) as limit:
-            return await _finished(get, watch, last)
+            if task is None:
+                # The caller's timeout, since the connection's would end during an outage.
+                task = (await connection.call(_get_task, request, timeout=timeout)).task
+                if task_type:
+                    require_type(task, task_type)
+            request.consistency, end_s = CONSISTENCY_LOCAL, limit.when() or math.inf
+            while task.state not in FINISHED:
+                task = await _wait_once(connection, request, end_s) or task
+            return task
     except TimeoutError as error:
         if not limit.expired():
             raise
-        state = state_word(last[0]) if last else "in an unknown state: no peer answered"
-        waited_s = round(timeout or 0, 2)
-        advice = f"wait again, or ask `gaia tasks explain {task_id}` what it waits for"
-        if last and last[0].hold_reason:
-            was = "was" if last[0].state == task_pb2.TASK_STATE_CLAIMED else "is"
-            advice = f"it {was} held: {last[0].hold_reason}"
-        raise TaskNotDoneError(
-            f"task {task_id} is not done after {waited_s:g} s (it is {state}): {advice}",
-            **_fields(last[0] if last else task_pb2.Task(task_id=task_id)),
-        ) from error
+        raise _not_done(request.task_id, task, timeout or 0) from error
     except NotFoundError as error:
         if "restored" in error.metadata:
             raise
@@ -67,36 +81,54 @@ async def finished(get: Get, watch: Watch, task_id: str, timeout: float | None) 
         ) from error
 
 
-async def _finished(get: Get, watch: Watch, last: list[task_pb2.Task]) -> task_pb2.Task:
-    while True:
-        task = await get()
-        _note(last, task)
-        if task.state in FINISHED:
+def _get_task(
+    peer: Peer,
+) -> UnaryUnaryMultiCallable[task_pb2.GetTaskRequest, task_pb2.GetTaskResponse]:
+    return peer.tasks.GetTask
+
+
+async def _wait_once(
+    connection: Connection, request: task_pb2.GetTaskRequest, end_s: float
+) -> task_pb2.Task | None:
+    """Returns None during an outage."""
+    now_s = asyncio.get_running_loop().time
+    began_s, task = now_s(), None
+    left_s = end_s - began_s
+    wait_s = min(WAIT_S, left_s - LAST_WAIT_S if left_s > 2 * LAST_WAIT_S else max(left_s, 0))
+    request.wait.CopyFrom(duration(wait_s))
+    try:
+        found = await connection.call(
+            _get_task,
+            request,
+            timeout=connection.timeout + wait_s,
+            attempt_timeout=connection.attempt_timeout + wait_s,
+        )
+        if (task := found.task).state in FINISHED:
             return task
-        async with watch() as changes:
-            is_shown = False
-            async for change in changes:
-                seen = change.tasks[:]
-                if change.HasField("task"):
-                    seen.append(change.task)
-                if seen and seen[-1].result:
-                    return seen[-1]
-                # A peer that is behind reports old states. It may not even know the task yet.
-                if any(one.state in FINISHED or one.state == GONE for one in seen):
-                    break
-                if seen:
-                    _note(last, seen[-1])
-                is_shown = bool(seen) or (is_shown and change.kind != task_pb2.WATCH_KIND_RESYNC)
-                if change.kind == task_pb2.WATCH_KIND_COMPLETE and not is_shown:
-                    # No event tells of a task that a restore lost, or that went during a gap.
-                    await get()
+    except UnavailableError, OutcomeUnknownError, OverloadedError:
+        connection.require_open()
+    except asyncio.CancelledError:
+        if not (own := asyncio.current_task()) or not own.cancelling():
+            connection.require_open()  # closing the client cancels its calls
+        raise
+    await asyncio.sleep(began_s + MIN_INTERVAL_S - now_s())
+    return task
 
 
-def _note(last: list[task_pb2.Task], task: task_pb2.Task) -> None:
-    """Keeps the reason of a hold during a claim, which may end in the same hold."""
-    if last and task.state == task_pb2.TASK_STATE_CLAIMED:
-        task.hold_reason = last[0].hold_reason
-    last[:] = [task]
+def _not_done(task_id: str, task: task_pb2.Task | None, timeout_s: float) -> TaskNotDoneError:
+    state = state_word(task) if task else "in an unknown state: no peer answered"
+    task = task or task_pb2.Task(task_id=task_id)
+    advice = f"wait again, or ask `gaia tasks explain {task_id}` what it waits for"
+    if task.hold_reason:
+        advice = f"it is held: {task.hold_reason}"
+    elif task.state == task_pb2.TASK_STATE_CLAIMED:  # the claim may end in the same hold
+        earlier = [each for each in task.history if each.claim_token != task.claim_token]
+        if earlier and earlier[-1].error_type == HOLD_TYPE:
+            advice = f"it was held: {earlier[-1].error}"
+    return TaskNotDoneError(
+        f"task {task_id} is not done after {round(timeout_s, 2):g} s (it is {state}): {advice}",
+        **_fields(task),
+    )
 
 
 def require_type(task: task_pb2.Task, task_type: str) -> task_pb2.Task:

@@ -13,11 +13,11 @@ from gaia_grpc.services.port.deadlines import milliseconds
 from gaia_grpc.services.waits import Waiting, WaitKind, Waits
 from gaia_grpc.state.base.topics import claim_wait
 
-type ClaimWaits = Waits[Sequence[task_pb2.Task]]
+type ClaimWaits = Waits[query_pb2.ClaimWaitResult]
 
 
-def _outcome(result: query_pb2.QueryResult) -> Sequence[task_pb2.Task] | None:
-    return None if result.claim_wait.waiting else result.claim_wait.tasks
+def _outcome(result: query_pb2.QueryResult) -> query_pb2.ClaimWaitResult | None:
+    return None if result.claim_wait.waiting else result.claim_wait
 
 
 def _cancellation(waiting: Waiting, timed_out: bool) -> command_pb2.Command:
@@ -32,7 +32,7 @@ def _acceptance(waiter_ids: Sequence[int]) -> command_pb2.Command:
     return command_pb2.Command(accept_claim_waits=body)
 
 
-CLAIM_WAIT: WaitKind[Sequence[task_pb2.Task]] = WaitKind(
+CLAIM_WAIT: WaitKind[query_pb2.ClaimWaitResult] = WaitKind(
     name="claim",
     waiting=lambda result: result.claim,
     topic=claim_wait,
@@ -53,6 +53,7 @@ def _claim_command(
     wait_ms: int = 0,
     ingress_id: int = 0,
     accept_ms: int = 0,
+    leading_index: int = 0,
 ) -> command_pb2.Command:
     """A worker makes the same claim again and again. Nobody may change the shared command."""
     body = command_pb2.ClaimTasks(
@@ -64,20 +65,25 @@ def _claim_command(
         wait_ms=wait_ms,
         ingress_id=ingress_id,
         accept_ms=accept_ms,
+        leading_index=leading_index,
     )
     return command_pb2.Command(claim_tasks=body)
 
 
-def claim(request: task_pb2.ClaimTasksRequest, ingress_id: int = 0, accept_ms: int = 0) -> Change:
+def claim(
+    request: task_pb2.ClaimTasksRequest,
+    ingress_id: int = 0,
+    accept_ms: int = 0,
+    leading_index: int = 0,
+) -> Change:
     task_types = tuple(request.task_types[:])
     asked = request.session_id, request.max_tasks or 1, task_types, request.include_unmatched
     # A retry has less time to wait, and may reach another peer, also one that does not know
     # incarnations. It is the same request, so the digest leaves these fields out.
     attempt = request.incarnation, milliseconds(request.wait) if ingress_id else 0, ingress_id
     digest_body = _claim_command(*asked) if any(attempt) else None
-    return Change(
-        _claim_command(*asked, *attempt, accept_ms), request.request_id, False, digest_body
-    )
+    command = _claim_command(*asked, *attempt, accept_ms, leading_index)
+    return Change(command, request.request_id, False, digest_body)
 
 
 def check_claim(request: task_pb2.ClaimTasksRequest) -> Iterator[FieldViolation]:
@@ -91,8 +97,12 @@ def claim_at_once(request: task_pb2.ClaimTasksRequest) -> Change | None:
     return None if request.HasField("wait") or request.fail_over_budget else claim(request)
 
 
-def claimed(outcome: Outcome, tasks: Sequence[task_pb2.Task]) -> task_pb2.ClaimTasksResponse:
-    response = task_pb2.ClaimTasksResponse(term=outcome.term, applied_index=outcome.index)
+def claimed(
+    outcome: Outcome, tasks: Sequence[task_pb2.Task], children: Sequence[task_pb2.Task]
+) -> task_pb2.ClaimTasksResponse:
+    response = task_pb2.ClaimTasksResponse(
+        term=outcome.term, applied_index=outcome.index, children=children or None
+    )
     add = response.tasks.add
     for task in shorten_errors(tasks[:]):
         add().CopyFrom(task)
@@ -102,4 +112,4 @@ def claimed(outcome: Outcome, tasks: Sequence[task_pb2.Task]) -> task_pb2.ClaimT
 def claimed_at_once(outcome: Outcome) -> task_pb2.ClaimTasksResponse | None:
     """A claim that does not wait may repeat one that does."""
     result = outcome.result.claim
-    return None if result.waiter_id else claimed(outcome, result.tasks)
+    return None if result.waiter_id else claimed(outcome, result.tasks, result.children)

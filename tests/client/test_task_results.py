@@ -1,21 +1,22 @@
 """Waiting for a task: its result, and errors that say what to do next."""
 
 import asyncio
-from collections.abc import AsyncIterator
-from contextlib import aclosing
-from copy import deepcopy
+from contextlib import suppress
 
 import grpc
 import pytest
+from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import JSON, new_task
 from gaia_grpc.client import connect_blocking as connect_script
-from gaia_grpc.client.task_results import finished
+from gaia_grpc.client.task_results import FINISHED, MIN_INTERVAL_S, WAIT_S, finished
 from gaia_grpc.errors import (
     FailedPreconditionError,
     InvalidArgumentError,
     NotFoundError,
+    OutcomeUnknownError,
+    OverloadedError,
     TaskCancelledError,
     TaskFailedError,
     TaskNotDoneError,
@@ -29,38 +30,35 @@ from tests.support.patience import PATIENCE_S
 from tests.support.virtual_time import in_virtual_time
 
 Peers = tuple[FakePeer, FakePeer]
-Message = task_pb2.WatchTasksResponse
 
 PENDING = task_pb2.TASK_STATE_PENDING
 COMPLETED = task_pb2.TASK_STATE_COMPLETED
 FAILED = task_pb2.TASK_STATE_FAILED
 CANCELLED = task_pb2.TASK_STATE_CANCELLED
-EXISTING = task_pb2.WATCH_KIND_EXISTING
-COMPLETE = task_pb2.WATCH_KIND_COMPLETE
-CHANGED = task_pb2.WATCH_KIND_CHANGED
-REMOVED = task_pb2.WATCH_KIND_REMOVED
 
 
 class OneTask:
-    """A peer with one task. It reports changes to watchers when the test says so."""
+    """A peer with one task. A read that waits ends when the test says so."""
 
     def __init__(self, peer: FakePeer, task: task_pb2.Task | None = None) -> None:
         self.task = task or task_pb2.Task(task_id="t1", task_type="grade", state=PENDING)
-        self.index = 7
         self.gone = False
         self.changed = asyncio.Event()
         self.watched = asyncio.Event()
         peer.answers |= {"GetTask": self.get, "EnqueueTask": self.enqueue}
-        peer.streams["WatchTasks"] = self.watch
 
     def set(self, **fields: object) -> None:
         self.task.MergeFrom(task_pb2.Task(**fields))  # type: ignore[arg-type]  # fields by name
-        self.index += 1
         self.changed.set()
 
     async def get(
         self, request: task_pb2.GetTaskRequest, context: Context
     ) -> task_pb2.GetTaskResponse:
+        if request.HasField("wait") and self.task.state not in FINISHED:
+            self.watched.set()
+            with suppress(TimeoutError):
+                await asyncio.wait_for(self.changed.wait(), request.wait.ToMilliseconds() / 1000)
+            self.changed.clear()
         if self.gone or request.task_id != self.task.task_id:
             await refuse(context, grpc.StatusCode.NOT_FOUND, "NOT_FOUND", message="no task 't1'")
         return task_pb2.GetTaskResponse(task=self.task)
@@ -69,21 +67,6 @@ class OneTask:
         self, request: task_pb2.EnqueueTaskRequest, context: Context
     ) -> task_pb2.EnqueueTaskResponse:
         return task_pb2.EnqueueTaskResponse(task=self.task)
-
-    async def watch(
-        self, request: task_pb2.WatchTasksRequest, context: Context
-    ) -> AsyncIterator[Message]:
-        bare = task_pb2.Task(task_id=self.task.task_id, state=self.task.state)
-        yield Message(kind=EXISTING, tasks=[bare], applied_index=self.index)
-        yield Message(kind=COMPLETE, applied_index=self.index, through_index=self.index)
-        self.watched.set()
-        while True:
-            await self.changed.wait()
-            self.changed.clear()
-            state = task_pb2.TASK_STATE_UNSPECIFIED if self.gone else self.task.state
-            bare = task_pb2.Task(task_id=self.task.task_id, state=state)
-            kind = REMOVED if self.gone else CHANGED
-            yield Message(kind=kind, task=bare, applied_index=self.index, through_index=self.index)
 
 
 async def test_the_result_of_a_task_that_is_done_comes_at_once(
@@ -94,7 +77,7 @@ async def test_the_result_of_a_task_that_is_done_comes_at_once(
     client = await connect(peers[0])
     assert await client.tasks.result("t1") == b"A"
     assert await client.tasks.result(one.task) == b"A"
-    assert not peers[0].of("WatchTasks")
+    assert not any(each.HasField("wait") for each in peers[0].of("GetTask"))
 
 
 async def test_a_result_is_waited_for_and_decoded(peers: Peers, connect: Connect) -> None:
@@ -107,24 +90,6 @@ async def test_a_result_is_waited_for_and_decoded(peers: Peers, connect: Connect
     assert await waiting == {"grade": "A"}
 
 
-async def test_a_result_that_comes_with_the_watch_needs_no_second_read(
-    peers: Peers, connect: Connect
-) -> None:
-    async def watch(request: task_pb2.WatchTasksRequest, _: Context) -> AsyncIterator[Message]:
-        one.set(state=COMPLETED, result=b"A")
-        shown = one.task if request.with_result else task_pb2.Task(state=COMPLETED)
-        yield Message(kind=EXISTING, tasks=[shown])
-
-    one = OneTask(peers[0])
-    peers[0].streams["WatchTasks"] = watch
-    client = await connect(peers[0])
-    assert await client.tasks.result("t1", timeout=PATIENCE_S) == b"A"
-    assert len(peers[0].of("GetTask")) == 1
-    one.set(state=PENDING)
-    await client.tasks.wait("t1", timeout=PATIENCE_S)  # only a read has the history
-    assert len(peers[0].of("GetTask")) == 3
-
-
 async def test_run_enqueues_and_waits(peers: Peers, connect: Connect) -> None:
     one = OneTask(peers[0])
     client = await connect(peers[0])
@@ -134,6 +99,8 @@ async def test_run_enqueues_and_waits(peers: Peers, connect: Connect) -> None:
     await one.watched.wait()
     one.set(state=COMPLETED, result=b"[1,2]")
     assert await waiting == [1, 2]
+    [read] = peers[0].of("GetTask")
+    assert (read.without_payload, read.consistency) == (True, CONSISTENCY_LOCAL)
     [request] = peers[0].of("EnqueueTask")
     assert (request.payload, request.deadline.seconds) == (b'{"essay":7}', 60)
 
@@ -196,8 +163,34 @@ async def test_the_end_of_the_patience_is_not_the_end_of_the_task(
 
 
 HELD = task_pb2.Task(task_id="t1", state=task_pb2.TASK_STATE_SCHEDULED, hold_reason="a new step")
-CLAIMED = task_pb2.Task(task_id="t1", state=task_pb2.TASK_STATE_CLAIMED)
-WAITING = task_pb2.Task(task_id="t1", state=task_pb2.TASK_STATE_BLOCKED)
+HOLD = {"error": "a new step", "error_type": "Held", "claim_token": 1}
+
+
+def claimed_after(*events):
+    history = [*events, {"claim_token": 3}]
+    return task_pb2.Task(task_id="t1", state="TASK_STATE_CLAIMED", claim_token=3, history=history)
+
+
+class Waited:
+    """A connection whose calls get these tasks or errors, each at the end of its wait."""
+
+    timeout, attempt_timeout = 30, 5
+
+    def __init__(self, *outcomes):
+        self.outcomes, self.waits_s = list(outcomes), []
+
+    def require_open(self):
+        pass
+
+    async def call(self, _, request, **options):
+        self.waits_s.append(request.wait.ToMilliseconds() / 1000)
+        if not self.outcomes:
+            await asyncio.Event().wait()
+        outcome = self.outcomes.pop(0) if len(self.outcomes) > 1 else self.outcomes[0]
+        if isinstance(outcome, Exception):
+            raise outcome
+        await asyncio.sleep(self.waits_s[-1])
+        return task_pb2.GetTaskResponse(task=outcome)
 
 
 @pytest.mark.parametrize(
@@ -205,24 +198,31 @@ WAITING = task_pb2.Task(task_id="t1", state=task_pb2.TASK_STATE_BLOCKED)
     [
         ([], "no peer answered): wait again"),
         ([HELD], "SCHEDULED): it is held: a new step"),
-        ([CLAIMED, HELD], "SCHEDULED): it is held: a new step"),
-        ([HELD, CLAIMED], "CLAIMED): it was held: a new step"),
-        ([HELD, CLAIMED, WAITING], "BLOCKED): wait again"),
+        ([claimed_after(), HELD], "SCHEDULED): it is held: a new step"),
+        ([HELD, claimed_after(HOLD)], "CLAIMED): it was held: a new step"),
+        ([HELD, claimed_after(HOLD, {"claim_token": 2})], "CLAIMED): wait again"),
+        ([HELD, task_pb2.Task(state="TASK_STATE_BLOCKED")], "BLOCKED): wait again"),
     ],
 )
 @in_virtual_time
 async def test_the_end_of_the_patience_names_a_hold_until_the_task_gets_past_it(tasks, text):
-    async def get():
-        return deepcopy(tasks[0]) if tasks else await asyncio.Event().wait()
-
-    async def changes():
-        for each in tasks[1:]:
-            yield Message(kind=CHANGED, task=each)
-        await asyncio.Event().wait()
-
+    began_s = asyncio.get_running_loop().time()
     with pytest.raises(TaskNotDoneError) as caught:
-        await finished(get, lambda: aclosing(changes()), "t1", 60)
+        await finished(Waited(*tasks), task_pb2.GetTaskRequest(task_id="t1"), 20)
     assert text in caught.value.message
+    assert asyncio.get_running_loop().time() - began_s == pytest.approx(20)
+
+
+@in_virtual_time
+async def test_after_the_first_response_no_time_and_no_outage_ends_the_wait():
+    errors = [UnavailableError("no"), OutcomeUnknownError("no"), OverloadedError("no")] * 100
+    done, request = task_pb2.Task(state=COMPLETED), task_pb2.GetTaskRequest(task_id="t1")
+    connection = Waited(*[HELD] * 100, *errors, done)
+    assert await finished(connection, request, None) == done
+    assert connection.waits_s[:3] == [0, WAIT_S, WAIT_S]
+    assert asyncio.get_running_loop().time() >= 100 * WAIT_S + 299 * MIN_INTERVAL_S
+    with pytest.raises(UnavailableError):
+        await finished(Waited(errors[0], done), request, None)
 
 
 @pytest.mark.parametrize("name", ["idempotency_key", "student_id"])
@@ -244,30 +244,6 @@ async def test_a_task_that_is_no_longer_kept(peers: Peers, connect: Connect, beg
         one.set()
     with pytest.raises(NotFoundError, match=r"another caller.*no longer kept"):
         await waiting
-
-
-async def test_a_peer_that_lags_does_not_end_the_wait(peers: Peers, connect: Connect) -> None:
-    """The watch still shows the failure from before the requeue. The linearizable read decides."""
-    one = OneTask(peers[0])
-    first = asyncio.Event()
-
-    async def stale(
-        request: task_pb2.WatchTasksRequest, context: Context
-    ) -> AsyncIterator[Message]:
-        if not first.is_set():
-            first.set()
-            old = task_pb2.Task(task_id="t1", state=FAILED)
-            yield Message(kind=EXISTING, tasks=[old], applied_index=3)
-            await asyncio.Event().wait()
-        async for message in one.watch(request, context):
-            yield message
-
-    peers[0].streams["WatchTasks"] = stale
-    client = await connect(peers[0])
-    waiting = asyncio.create_task(client.tasks.result("t1", timeout=PATIENCE_S))
-    await one.watched.wait()
-    one.set(state=COMPLETED, result=b"B")
-    assert await waiting == b"B"
 
 
 async def test_an_outage_is_waited_out_within_the_patience_of_the_caller(

@@ -8,7 +8,7 @@ from gaia_grpc.common import grpcio_versions
 from tests.cost.counts import Counts
 
 PATH = Path(__file__).with_name("budget.json")
-LOADS = ("cycle", "keys", "lone", "steps", "metrics", "full")
+LOADS = ("cycle", "keys", "lone", "result", "steps", "metrics", "full")
 MAX_EXCESS = 0.03
 MAX_SLACK = 0.05
 PYTHON = f"{sys.implementation.name} {sys.version_info.major}.{sys.version_info.minor}"

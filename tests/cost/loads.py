@@ -125,6 +125,25 @@ async def _typed_tasks(
 
 
 @asynccontextmanager
+async def _results(client: Client, count: int) -> AsyncIterator[Sample]:
+    app = App()
+
+    @app.task("result")
+    async def add_one(number: int) -> int:
+        return number + 1
+
+    async def call(number: int) -> None:
+        assert await (await add_one.enqueue(number)).result() == number + 1
+
+    async def sample() -> None:
+        await _together(map(call, range(count)))
+
+    await app.register(worker := Worker(client, name="results", concurrency=count))
+    async with worker:
+        yield sample
+
+
+@asynccontextmanager
 async def _turns(client: Client, count: int) -> AsyncIterator[Sample]:
     app, tutor = App(), Dialog("tutor", str, reply=str)
 
@@ -184,6 +203,7 @@ LOADS = {
         partial(_cycles, name="keys", has_keys=True), 64, "a cycle with idempotency and fair keys"
     ),
     "lone": Load(_lone_claims, 16, "a claim, with no other call in flight"),
+    "result": Load(_results, 32, "a typed task whose caller waits for its result"),
     "steps": Load(_typed_tasks, 32, "a typed task with three steps"),
     "history": Load(
         partial(_typed_tasks, arguments=[HISTORY]), 32, "such a task whose steps get a chat"

@@ -47,7 +47,7 @@ BUGS = (
     ),
     (
         "GetWork waits on without a quorum", "gaia_grpc/services/long_polls.py", CHAOS,
-        "async with timeout, ingress.quorum.required():", "async with timeout:",
+        "with ingress.quorum.on_loss(partial(expire_now, timeout)):", "if True:",
     ),
 )  # fmt: skip
 MUTANTS = tuple(

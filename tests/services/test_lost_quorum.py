@@ -26,7 +26,16 @@ STREAMS = {
     "WatchSessions": {},
     "WatchTasks": {},
 }
-WAITS = ("ClaimTasks", "AcquireLock", "GetMark", "GetWork", "GetJoin", "Ask", "GetFlowState")
+WAITS = (
+    "ClaimTasks",
+    "AcquireLock",
+    "GetMark",
+    "GetWork",
+    "GetJoin",
+    "Ask",
+    "GetFlowState",
+    "GetTask",
+)
 AT_ONCE = (("gaia-require-leader", "true"),)
 
 
@@ -58,6 +67,8 @@ class Peer:
     async def waiting_request(self, method):
         if method == "ClaimTasks":
             return {"session_id": (await self.call("RegisterSession", name="w")).session.session_id}
+        if method == "GetTask":
+            return {"task_id": (await self.call("EnqueueTask", task_type="grade")).task.task_id}
         if method == "AcquireLock":
             await self.call(method, name="grades", holder="first")
             return {"name": "grades", "holder": "second"}
@@ -203,3 +214,27 @@ async def test_a_long_poll_that_arrives_just_before_the_loss_is_noticed_ends_too
         reads_first = method.startswith(("Get", "Ask"))
         reason = "NO_QUORUM" if reads_first else "OUTCOME_UNKNOWN"
         assert hasty.exception().wire.reason == reason
+
+
+@pytest.mark.parametrize("has_led", [False, True])
+@in_virtual_time
+async def test_a_claim_at_the_leader_needs_no_acceptance_and_is_cancelled_without_a_quorum(has_led):
+    role = RoleName.LEADER if has_led else RoleName.FOLLOWER
+    async with running_peer() as peer:
+        claim = await peer.waiting_request("ClaimTasks") | {"wait": {"seconds": 20}}
+        await peer.stay(0.1, writable=False)
+        await peer.stay(0.1, writable=True, role=role)
+        call = peer.call("ClaimTasks", **claim, request_id="first")
+        await peer.stay(0.1, writable=True, role=role)
+        await peer.call("EnqueueTask", task_type="grade")
+        assert len((await call).tasks) == 1
+        call = peer.call("ClaimTasks", **claim, request_id="second")
+        await peer.stay(0.1, writable=True, role=role)
+        await peer.stay(2, writable=False)
+        assert_no_quorum(call)
+        await peer.stay(2, writable=True)
+        names = [each.WhichOneof("body") for each in peer.node.commands]
+        assert ("accept_claim_waits" in names, "cancel_claim_wait" in names) == (
+            not has_led,
+            has_led,
+        )

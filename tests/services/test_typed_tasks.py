@@ -20,7 +20,6 @@ from gaia_grpc.client import (
     current_job,
     held_claim,
     new_task,
-    watches,
 )
 from gaia_grpc.errors import (
     ConfigError,
@@ -30,6 +29,7 @@ from gaia_grpc.errors import (
     ResourceExhaustedError,
     TaskCancelledError,
     TaskFailedError,
+    UnavailableError,
 )
 from tests.support.served_peer import TIMEOUT_S, eventually
 
@@ -90,28 +90,33 @@ async def test_any_caller_sends_plain_json_and_a_bad_payload_has_no_retry(rig):
     assert "secret" not in bad.last_error + bad.traceback
 
 
-@pytest.mark.parametrize(("fresh_s", "first"), [(3_600, "watch"), (0, "GetTaskRequest")])
-async def test_only_the_result_of_a_new_task_begins_with_a_watch(rig, monkeypatch, fresh_s, first):
+@pytest.mark.parametrize(("fresh_s", "waits"), [(3_600, True), (0, False)])
+async def test_only_the_result_of_a_new_task_begins_with_a_wait(rig, monkeypatch, fresh_s, waits):
     @rig.app.task("double")
     async def double(number: int) -> int:
         return 2 * number
 
     def call(method, request, real=rig.client.connection.call, **options):
-        seen.append(type(request).__name__)
+        if isinstance(request, task_pb2.GetTaskRequest):
+            seen.append(request.HasField("wait"))
         return real(method, request, **options)
-
-    def watch_tasks(*arguments, **options):
-        seen.append("watch")
-        return watches.watch_tasks(*arguments, **options)
 
     seen = []
     async with rig.worker():
         await rig.wait((handle := await double.enqueue(2)).task_id)
     monkeypatch.setattr("gaia_grpc.client._typed.api._handle.JUST_ENQUEUED_S", fresh_s)
     monkeypatch.setattr(rig.client.connection, "call", call)
-    monkeypatch.setattr("gaia_grpc.client.tasks.watch_tasks", watch_tasks)
     assert await handle.result(timeout=TIMEOUT_S) == 4
-    assert next(each for each in seen if each != "ClaimTasksRequest") == first
+    assert seen == [waits]
+
+
+async def test_the_wait_for_a_result_ends_when_its_client_is_closed(rig):
+    waiting = asyncio.create_task(rig.tasks.result(await rig.tasks.enqueue("grade")))
+    await eventually(lambda: len(rig.node.reads) > 1)
+    await rig.tasks.stats()
+    await rig.client.close()
+    with pytest.raises(UnavailableError, match="the client is closed"):
+        await waiting
 
 
 async def test_a_step_survives_retries_and_a_requeue_with_its_output_and_cost(rig):

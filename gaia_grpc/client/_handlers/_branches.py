@@ -14,8 +14,21 @@ from typing import Any
 
 type Factory = Callable[..., Any]
 
-branch_counts: ContextVar[dict[str, int] | None] = ContextVar("gaia_branches", default=None)
-"""Those of the function itself. None inside a step, whose tasks a replay lacks."""
+
+class Branches:
+    """The asyncio tasks of one run of a function."""
+
+    def __init__(self) -> None:
+        self.counts: dict[str, int] = {}
+        """Those of the function itself, by name."""
+        self.open_count = 0
+
+    def note_end(self, _: object) -> None:
+        self.open_count -= 1
+
+
+current_branches: ContextVar[Branches | None] = ContextVar("gaia_branches", default=None)
+"""None inside a step, whose tasks a replay lacks."""
 _CREATOR_SHIFT = 48
 """A set reads such high bits only after many collisions. So the creator's own number, which varies
 under `as_completed`, spreads thousands of first children, but does not order a few."""
@@ -62,11 +75,11 @@ class BranchFactory:
 
 
 def create_task(factory: Factory | None, loop: Any, coroutine: Any, **options: Any) -> Any:
-    if (counts := branch_counts.get()) is None or isinstance(loop, _IdleLoop):
+    if (branches := current_branches.get()) is None or isinstance(loop, _IdleLoop):
         if factory is None:
             return asyncio.Task(coroutine, loop=loop, **options)
         return factory(loop, coroutine, **options)
-    number, name = 0, getattr(coroutine, "__qualname__", "")
+    counts, number, name = branches.counts, 0, getattr(coroutine, "__qualname__", "")
     if isinstance(creator := asyncio.current_task(loop), Branch):
         counts, number = creator.counts, creator.number % 4_093 << _CREATOR_SHIFT
     counts[name] = count = counts.get(name, 0) + 1
@@ -77,11 +90,15 @@ def create_task(factory: Factory | None, loop: Any, coroutine: Any, **options: A
         model._log_destroy_pending = False
         coroutine = model.get_coro()
         options |= {"name": model.get_name(), "eager_start": idle.is_eager}
-    return Branch(number + count, coroutine, loop=loop, **options)
+    branches.open_count += 1
+    branch = Branch(number + count, coroutine, loop=loop, **options)
+    branch.add_done_callback(branches.note_end)
+    return branch
 
 
-def number_branches(loop: asyncio.AbstractEventLoop) -> None:
+def number_branches(loop: asyncio.AbstractEventLoop) -> Branches:
     """Covers the tasks that the caller creates from now on. The loop keeps the factory."""
-    branch_counts.set({})
+    current_branches.set(branches := Branches())
     if not isinstance(factory := loop.get_task_factory(), BranchFactory):
         loop.set_task_factory(BranchFactory(factory))
+    return branches

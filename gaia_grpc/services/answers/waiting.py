@@ -45,7 +45,7 @@ class WaitingReads(LongPolls):
             found = await self._read_first(context, query, name, waits=bool(wait_ms))
         if not wait_ms or ends(found) or self.is_stopped:
             return found
-        async with self.waiting(context, wait_ms, share) as wait_s:
+        async with self.waiting(context, wait_ms, self.share_of_calls(share)) as wait_s:
             while not ends(found):
                 await self._any_change(topics, versions, wait_s)
                 versions = [ingress.log.topic_version(each) for each in topics]

@@ -4,6 +4,16 @@ A wait is in the log, but its caller is at a peer, which may be gone by the time
 the peer accepts a grant before it answers the caller. If it does not, it has probably stopped, and
 its other waits end too. Otherwise each of them could hold a task or a lock for as long.
 
+A claim that waits at the leader needs no acceptance, since the leader appends the entry that grants
+it. This ends with a retry of the claim, or with the next leader's first entry. JetStream has no
+leader. So these properties hold for claims:
+
+- A task is never granted for good after its caller's peer has died. A leader that dies between the
+  grant and its response is like a follower that dies just after its acceptance: a retry gets the
+  task, and otherwise the claim ends with its session or its timeout.
+- If a living peer ends the call without the task, it returns uncounted, unless a retry has it.
+- All attempts of a request get the same tasks.
+
 The attempts of one request share its wait. They may reach the log in any order, so nobody knows
 which of them the caller still listens to. Each sees the same grant, and only the last one to leave
 cancels the wait.

@@ -13,7 +13,6 @@ from gaia_grpc.state.tasks.counts import TaskCounts
 from gaia_grpc.state.tasks.memory import text_bytes
 from gaia_grpc.state.tasks.record import PENDING, SCHEDULED, Task
 
-HOLD_TYPE: Final = "Held"
 FIRST_DELAY_MS: Final = 1_000
 LONGEST_DELAY_MS: Final = 60_000
 BATCH_MS: Final = 10_000

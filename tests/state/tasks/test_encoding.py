@@ -149,7 +149,9 @@ def test_a_result_names_exactly_the_tasks_whose_text_it_has(cases):
 @pytest.mark.parametrize(("size", "waiter_id"), [(0, 0), (0, 300), (1, 0), (20, 0)])
 def test_a_claim_and_its_stored_outcome_have_the_bytes_of_protobuf(cases, size, waiter_id):
     encoder, tasks = cases
-    claimed = dict([each for each in tasks if each[0].claim_token][:size])
+    # The children of these tasks are made up. test_quick_flows.py compares real ones.
+    tasks = [each for each in tasks if each[0].claim_token and "child_count" not in each[1]]
+    claimed = dict(tasks[:size])
     expected = result(claim={"tasks": claimed.values(), "waiter_id": waiter_id})
     stored = Log().tasks().claims.to_stored(CommandResult.FromString(expected))
     assert encoder.claim(claimed, waiter_id) == (expected, stored, ())

@@ -29,7 +29,7 @@ from gaia_grpc.errors import (
 )
 
 JUST_ENQUEUED_S = 0.005
-"""So soon after its enqueue a task is hardly ever finished, so `result` begins with its watch."""
+"""So soon after its enqueue a task is hardly ever finished, so `result` waits without a read."""
 
 
 class TaskHandle[R](StorableHandle):

@@ -13,6 +13,8 @@ from gaia_grpc.errors import GaiaError
 
 MAX_BATCH_TASKS = 200
 MAX_BATCH_BYTES = 256 << 10
+MAX_LAST_START_BYTES = 15 << 10
+"""A peer performs a larger request by itself, so the release would get a log entry of its own."""
 type _Start[T] = Callable[[Sequence[T]], Awaitable[object]]
 
 
@@ -23,6 +25,11 @@ def batches(specs: Sequence[NewTask]) -> Iterator[Sequence[NewTask]]:
         if end in (start + MAX_BATCH_TASKS, len(specs)) or size_bytes >= MAX_BATCH_BYTES:
             yield specs[start:end]
             start, size_bytes = end, 0
+
+
+def fits_with_release(specs: Sequence[NewTask]) -> bool:
+    is_one_batch = len(specs) <= MAX_BATCH_TASKS
+    return is_one_batch and sum(each.ByteSize() for each in specs) <= MAX_LAST_START_BYTES
 
 
 @dataclass

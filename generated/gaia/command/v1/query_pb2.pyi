@@ -784,6 +784,7 @@ class ClaimWaitResult(_message.Message):
     WAITING_FIELD_NUMBER: _builtins.int
     TASKS_FIELD_NUMBER: _builtins.int
     MUST_ACCEPT_FIELD_NUMBER: _builtins.int
+    CHILDREN_FIELD_NUMBER: _builtins.int
     waiting: _builtins.bool
     """Whether it still waits."""
     must_accept: _builtins.bool
@@ -792,16 +793,21 @@ class ClaimWaitResult(_message.Message):
     def tasks(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Task]:
         """Granted tasks with payload and checkpoint; empty if the wait expired."""
 
+    @_builtins.property
+    def children(self) -> _containers.RepeatedCompositeFieldContainer[_task_pb2.Task]:
+        """See ClaimTasksResponse.children."""
+
     def __init__(
         self,
         *,
         waiting: _builtins.bool = ...,
         tasks: _abc.Iterable[_task_pb2.Task] | None = ...,
         must_accept: _builtins.bool = ...,
+        children: _abc.Iterable[_task_pb2.Task] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["must_accept", b"must_accept", "tasks", b"tasks", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["children", b"children", "must_accept", b"must_accept", "tasks", b"tasks", "waiting", b"waiting"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1952,19 +1952,23 @@ class WaitCounters(_message.Message):
 
     LAST_ID_FIELD_NUMBER: _builtins.int
     GRANTED_DUE_MS_FIELD_NUMBER: _builtins.int
+    LEADER_INDEX_FIELD_NUMBER: _builtins.int
     last_id: _builtins.int
     """Newest id."""
     granted_due_ms: _builtins.int
     """When granted waits are dropped next; 0 if no sweep is set."""
+    leader_index: _builtins.int
+    """Index of the present leader's first entry; 0 if that came before feature level 34."""
     def __init__(
         self,
         *,
         last_id: _builtins.int = ...,
         granted_due_ms: _builtins.int = ...,
+        leader_index: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["granted_due_ms", b"granted_due_ms", "last_id", b"last_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["granted_due_ms", b"granted_due_ms", "last_id", b"last_id", "leader_index", b"leader_index"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1989,6 +1993,7 @@ class WaitRecord(_message.Message):
     ACCEPT_BY_MS_FIELD_NUMBER: _builtins.int
     ATTEMPTS_FIELD_NUMBER: _builtins.int
     ACCEPT_MS_FIELD_NUMBER: _builtins.int
+    LEADER_MARK_FIELD_NUMBER: _builtins.int
     waiter_id: _builtins.int
     """Id."""
     arrival: _builtins.int
@@ -2007,6 +2012,8 @@ class WaitRecord(_message.Message):
     """When a grant that is not accepted is taken back; 0 if there is none."""
     accept_ms: _builtins.int
     """Time that the ingress needs to accept a grant; 0 is the minimum."""
+    leader_mark: _builtins.int
+    """If it began at the leader: the first index after WaitCounters.leader_index of that time."""
     @_builtins.property
     def task_types(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Only these types; empty is all."""
@@ -2039,10 +2046,11 @@ class WaitRecord(_message.Message):
         accept_by_ms: _builtins.int = ...,
         attempts: _abc.Iterable[_builtins.int] | None = ...,
         accept_ms: _builtins.int = ...,
+        leader_mark: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_by_ms", b"accept_by_ms", "accept_ms", b"accept_ms", "arrival", b"arrival", "attempts", b"attempts", "deadline_ms", b"deadline_ms", "granted_numbers", b"granted_numbers", "granted_tokens", b"granted_tokens", "include_unmatched", b"include_unmatched", "ingress_id", b"ingress_id", "max_tasks", b"max_tasks", "session_number", b"session_number", "task_types", b"task_types", "waiter_id", b"waiter_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_by_ms", b"accept_by_ms", "accept_ms", b"accept_ms", "arrival", b"arrival", "attempts", b"attempts", "deadline_ms", b"deadline_ms", "granted_numbers", b"granted_numbers", "granted_tokens", b"granted_tokens", "include_unmatched", b"include_unmatched", "ingress_id", b"ingress_id", "leader_mark", b"leader_mark", "max_tasks", b"max_tasks", "session_number", b"session_number", "task_types", b"task_types", "waiter_id", b"waiter_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -302,6 +302,8 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """
     ERROR_REASON_TOO_MANY_ROWS: _ErrorReason.ValueType  # 146
     """RESOURCE_EXHAUSTED: the exports that imports of rosters keep are too large together."""
+    ERROR_REASON_NOT_STARTED: _ErrorReason.ValueType  # 147
+    """FAILED_PRECONDITION: the task lacks the child that ReleaseTaskRequest.awaited_key names."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -554,6 +556,8 @@ replaced at this moment.
 """
 ERROR_REASON_TOO_MANY_ROWS: ErrorReason.ValueType  # 146
 """RESOURCE_EXHAUSTED: the exports that imports of rosters keep are too large together."""
+ERROR_REASON_NOT_STARTED: ErrorReason.ValueType  # 147
+"""FAILED_PRECONDITION: the task lacks the child that ReleaseTaskRequest.awaited_key names."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final

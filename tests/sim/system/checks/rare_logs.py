@@ -221,6 +221,9 @@ def calls():
         for _ in range(1 + (name == "a")):
             log.do(claim_tasks=claim | wait, request_id=f"claim-{name}", **CALLER)
             log.do(acquire_lock=lock | wait | {"holder": name}, request_id=name, **CALLER)
+    log.apply_raw(EntryKind.NOOP, b"")
+    at_leader = {"task_types": ["b"], "leading_index": log.machine.applied_index}
+    log.do(claim_tasks=claim | wait | at_leader, **CALLER)
     enqueue = {"enqueue_tasks": {"tasks": [{"task_type": "a", "payload": b"p"}]}}
     for number in (1, 2, 4):
         receipt = {"series": "s", "below": number, "kept": [1] * (number > 1)}

@@ -52,8 +52,10 @@ async def _open_calls(user, *, stops=False):
     await user.client.classrooms.put(name, student_ids=[name])
     get_work = partial(user.at, peer, "GetWork", classroom_id=name, student_id=name)
     work = get_work(known_version=(await get_work()).version, wait=WAIT)
+    result = user.at(peer, "GetTask", task_id=task_id, wait=WAIT)
     streams = asyncio.gather(
         work if stops else refused(errors.UnavailableError, work),
+        result if stops else refused(errors.UnavailableError, result),
         read("SubscribeAlerts", from_now=True),
         read("WatchSessions", provider=name),
         *(read(rpc, task_id=task_id) for rpc in ("WatchTasks", "WatchOutput")),
@@ -181,6 +183,7 @@ async def lagging_follower(user):
                 user.at(peer, "GetWork", known_version=version, **student, **local),
                 first("WatchAnswers", classroom_id=name),
                 first("WatchOutput", task_id=task_id),
+                user.at(peer, "GetTask", task_id=task_id, **local),
                 user.at(peer, "Heartbeat", session_id=session_id),
                 user.at(peer, "FindSchool", school_id="ash"),
             )

@@ -7,16 +7,18 @@ from itertools import pairwise
 from unittest.mock import patch
 
 from gaia.answer.v1 import answer_pb2
+from gaia.task.v1 import task_pb2
 
+from gaia_grpc import errors
 from gaia_grpc.client import Client
 from gaia_grpc.services import schedule_runner
 from tests.sim.system.drills.running import client_drill, only_in_turn, peer_drill, recovered
-from tests.sim.system.faults.links import held, refusing
+from tests.sim.system.faults.links import held, isolated, refusing, request_ends
 from tests.sim.system.faults.machines import faulty_disks
 from tests.sim.system.kernel import KERNEL
 from tests.sim.system.users.raw import TRANSIENT
 from tests.sim.system.users.scenario import has, listed, refused, same
-from tests.sim.system.world import CLIENT_PORT
+from tests.sim.system.world import CLIENT_PORT, until
 
 WAIT = {"seconds": 15}
 STEP_S = 0.2
@@ -159,6 +161,89 @@ async def timed_out_grants(user):
         assert until_s > KERNEL.now, f"nobody knows of {found}"
         await asyncio.sleep(0.5)
     same(await listed(client.tasks.list(task_type=name), "retry_count"), [0] * 9)
+
+
+async def _wait_at_leader(user):
+    """Returns the leader, the fields of a claim with a request_id, and its call at the leader."""
+    await recovered(user.world)
+    await asyncio.sleep(1.5)  # the leader has noted its first entry
+    leader, key = user.world.leader(), f"{user.name}-{user.draw.random()}"
+    claim = {"session_id": await user.new_session(key[-6:]), "task_types": [key], "request_id": key}
+    call = user.at(leader, "ClaimTasks", 30, **claim, wait=WAIT)
+    await asyncio.sleep(STEP_S)
+    return leader, claim, call
+
+
+async def _has_returned(user, task_type):
+    await asyncio.sleep(3.5)  # an unaccepted grant ends, and a cancellation is repeated
+    [task] = await listed(user.client.tasks.list(task_type=task_type))
+    has(task, state=task_pb2.TASK_STATE_PENDING, retry_count=0)
+
+
+@peer_drill
+@only_in_turn(0)
+async def grants_of_a_leader(user):
+    """Checks the properties in state/base/grants.py."""
+    world, tasks = user.world, user.client.tasks
+
+    async def stored_elsewhere(leader, key):
+        """The followers get the entry with the grant, and the leader never learns of its commit."""
+        others, index = user.others(leader), leader.disk.log.last_index
+        user.at(leader, "EnqueueTask", 1, task_type=key).add_done_callback(
+            lambda at: at.exception()
+        )
+        await until(lambda: all(at.disk.log.last_index > index for at in others), 0.001)
+
+    def mute(leader):
+        return held([end.other for at in user.others(leader) for end in request_ends(leader, at)])
+
+    # The leader dies before the grant.
+    leader, claim, call = await _wait_at_leader(user)
+    leader.crash(cuts_power=False)
+    await refused(TRANSIENT, call)
+    await tasks.enqueue(claim["request_id"])
+    await _has_returned(user, claim["request_id"])
+    leader.boot()
+
+    # It dies after the grant, so a retry gets the task.
+    leader, claim, call = await _wait_at_leader(user)
+    with mute(leader):
+        await stored_elsewhere(leader, claim["request_id"])
+        leader.crash(cuts_power=False)
+    await refused(TRANSIENT, call)
+    await until(world.leader)
+    await asyncio.sleep(2.5)
+    same(len((await user.at(world.leader(), "ClaimTasks", **claim, wait=WAIT)).tasks), 1)
+    leader.boot()
+
+    # It is cut off after the grant, and its caller does not retry.
+    leader, claim, call = await _wait_at_leader(user)
+    with mute(leader):
+        await stored_elsewhere(leader, claim["request_id"])
+        with isolated(world, leader, user.others(leader)):
+            await refused(errors.UnavailableError, call)
+    await recovered(world)
+    await _has_returned(user, claim["request_id"])
+
+
+@peer_drill
+@only_in_turn(1)
+async def results_through_failures(user):
+    """A caller waits while its peer dies, and while the next one freezes."""
+    world, tasks = user.world, user.client.tasks
+    enqueued = await tasks.enqueue(user.name)
+    waiting = asyncio.create_task(tasks.result(enqueued))
+    await asyncio.sleep(STEP_S)
+    user.leader.crash(cuts_power=False)
+    await asyncio.sleep(2)
+    user.leader.boot()
+    await recovered(world)
+    (frozen := world.leader()).process.freeze()
+    await until(lambda: world.leader() is not frozen)
+    [task] = await user.claim(await user.new_session())
+    await tasks.complete(task, b"done")
+    same(await asyncio.wait_for(waiting, 8), b"done")
+    frozen.process.thaw()
 
 
 @client_drill
