@@ -2,14 +2,14 @@ import sys
 
 import pytest
 
-from gaia_grpc.evaluation.__main__ import main
+from tools.evaluation.__main__ import main
 
 
 @pytest.fixture
 def command(monkeypatch, capsys):
-    """Runs `python -m gaia_grpc.evaluation` in this process; returns its exit code and output."""
+    """Runs `python -m tools.evaluation` in this process; returns its exit code and output."""
     # Intervals need not be exact here, and they take most of the time.
-    monkeypatch.setattr("gaia_grpc.evaluation.scores.DRAWS", 40)
+    monkeypatch.setattr("tools.evaluation.scores.DRAWS", 40)
 
     def run(*arguments):
         monkeypatch.setattr(sys, "argv", ["evaluation", *map(str, arguments)])

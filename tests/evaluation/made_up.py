@@ -6,7 +6,7 @@ import random
 from datetime import UTC, datetime
 
 from gaia_grpc.classroom.recordings import RecordedMetric
-from gaia_grpc.evaluation import data
+from tools.evaluation import data
 
 BEGIN_MS = 1_700_000_000_000
 STUDENTS = 6

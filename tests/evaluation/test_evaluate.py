@@ -6,9 +6,9 @@ import pytest
 
 pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
 
-from gaia_grpc.evaluation import data, judge
 from tests.evaluation.made_up import STUDENTS, write_logs, write_table
 from tests.support.pages import ROOT
+from tools.evaluation import data, judge
 
 pytestmark = pytest.mark.uncounted
 

@@ -12,16 +12,16 @@ import numpy as np
 
 from gaia_grpc.classroom.recordings import RecordedMetric, Recording
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.evaluation import replayed
-from gaia_grpc.evaluation.fitting import RELEASED, fit_weights, model_of
-from gaia_grpc.evaluation.live_window import Judged, score_alarms, score_app
-from gaia_grpc.evaluation.logs import BEGIN_MS as TABLE_MS
-from gaia_grpc.evaluation.logs import Log, Step, read_steps
-from gaia_grpc.evaluation.points import Classroom, label_of
-from gaia_grpc.evaluation.school import fit_school
-from gaia_grpc.evaluation.scores import bootstrap
-from gaia_grpc.evaluation.wheel_spinning import outcome, undecided
 from tests.evaluation.made_up import BEGIN_MS, lesson
+from tools.evaluation import replayed
+from tools.evaluation.fitting import RELEASED, fit_weights, model_of
+from tools.evaluation.live_window import Judged, score_alarms, score_app
+from tools.evaluation.logs import BEGIN_MS as TABLE_MS
+from tools.evaluation.logs import Log, Step, read_steps
+from tools.evaluation.points import Classroom, label_of
+from tools.evaluation.school import fit_school
+from tools.evaluation.scores import bootstrap
+from tools.evaluation.wheel_spinning import outcome, undecided
 
 pytestmark = pytest.mark.uncounted
 

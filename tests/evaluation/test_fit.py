@@ -9,8 +9,8 @@ from gaia.metrics.v1 import metrics_pb2
 pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
 
 from gaia_grpc.client import connect_blocking
-from gaia_grpc.evaluation.school import SETTINGS
 from tests.evaluation.made_up import BEGIN_MS, lesson
+from tools.evaluation.school import SETTINGS
 
 pytestmark = [pytest.mark.e2e, pytest.mark.uncounted]
 

@@ -7,10 +7,10 @@ import pytest
 
 pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
 
-from gaia_grpc.evaluation import grader
 from gaia_grpc.grading.embedded import EmbeddedGrader, Weights, fitted_weights
 from gaia_grpc.grading.marks import Question
 from tests.evaluation.made_up import write_table
+from tools.evaluation import grader
 
 pytestmark = pytest.mark.uncounted
 FACTS = {

@@ -4,12 +4,12 @@ import pytest
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.classroom.recordings import RecordedMetric
-from gaia_grpc.evaluation import teacher_list
-from gaia_grpc.evaluation.logs import Log, Step
-from gaia_grpc.evaluation.recorded_classes import Seat, replay, sittings
-from gaia_grpc.evaluation.senders import ByMetrics, BySets, as_answers
-from gaia_grpc.evaluation.teacher_list import Board, score_list, score_pushes, simple_rule
 from tests.support.pages import ROOT
+from tools.evaluation import teacher_list
+from tools.evaluation.logs import Log, Step
+from tools.evaluation.recorded_classes import Seat, replay, sittings
+from tools.evaluation.senders import ByMetrics, BySets, as_answers
+from tools.evaluation.teacher_list import Board, score_list, score_pushes, simple_rule
 
 LOW, MEDIUM, HIGH = 1, 2, 3
 

@@ -17,7 +17,16 @@ from queue import SimpleQueue
 
 from tests.mutants.catalogue import ROOT, Mutant
 
-COPIED = ("gaia_grpc", "generated", "tests", "protos", "pyproject.toml", "README.md", "Makefile")
+COPIED = (
+    "gaia_grpc",
+    "generated",
+    "tests",
+    "tools",
+    "protos",
+    "pyproject.toml",
+    "README.md",
+    "Makefile",
+)
 BASELINE_LIMIT_S = 600.0
 PYTEST = (
     "-m", "pytest", "-q", "-x", "--no-header", "--tb=no", "-rfE", "-p", "no:cacheprovider",

@@ -166,7 +166,7 @@ class AppModel:
     """The model with the limits that the settings name."""
 
     def __init__(self, settings: Settings, model: Model | None = None) -> None:
-        """`gaia_grpc.evaluation` passes models that are not released."""
+        """`tools.evaluation` passes models that are not released."""
         self.model = model or _with_own_weights(settings)
         self._min_decisions = settings.integer("detector.min_decisions")
         self._min_activity_ms = settings.milliseconds("detector.min_activity")

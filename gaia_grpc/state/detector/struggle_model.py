@@ -136,7 +136,7 @@ class Detector:
     """The models and limits that the settings name."""
 
     def __init__(self, settings: Settings, models: Mapping[str, Model] = MODELS) -> None:
-        """`models` by version; `gaia_grpc.evaluation` passes models that are not released."""
+        """`models` by version; `tools.evaluation` passes models that are not released."""
         self._math = models[settings.text("detector.model_math")]
         self._default = models[settings.text("detector.model_default")]
         self._terms = {each.version: _terms(each) for each in (self._math, self._default)}

@@ -3,10 +3,10 @@
 import pytest
 
 from gaia_grpc.classroom.recordings import RecordedMetric
-from gaia_grpc.evaluation.logs import Log
-from gaia_grpc.evaluation.points import GRID_MS, Classroom
 from tests.state.metrics.lessons import ROOM, Lesson
 from tests.state.snapshot_checks import check_restored
+from tools.evaluation.logs import Log
+from tools.evaluation.points import GRID_MS, Classroom
 
 DAY = 86_400_000
 STUDENT = "pupil-7"

@@ -10,10 +10,10 @@ from dataclasses import replace
 import numpy as np
 from scipy.optimize import brentq, minimize
 
-from gaia_grpc.evaluation.points import Look
 from gaia_grpc.state.detector.app_model import HINTS, LAST, USUAL
 from gaia_grpc.state.models import any_1
 from gaia_grpc.state.models.form import Model
+from tools.evaluation.points import Look
 
 RIDGE = 30.0
 RELEASED = np.array(

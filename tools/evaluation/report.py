@@ -8,7 +8,7 @@ import matplotlib as mpl
 import numpy as np
 lazy from matplotlib import pyplot
 
-from gaia_grpc.evaluation.scores import BINS
+from tools.evaluation.scores import BINS
 
 INTRODUCTION = """# How good the detector is
 

@@ -13,10 +13,10 @@ from typing import NamedTuple
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.classroom.recordings import RecordedMetric
-from gaia_grpc.evaluation.logs import App, Log
-from gaia_grpc.evaluation.points import GRID_MS, SEED, label_of
-from gaia_grpc.evaluation.senders import Sender
 from gaia_grpc.state.detector.answers import LAST_ANSWERS, WINDOW_MS
+from tools.evaluation.logs import App, Log
+from tools.evaluation.points import GRID_MS, SEED, label_of
+from tools.evaluation.senders import Sender
 
 CLASS_SIZE = 25
 MINUTE_MS = 60_000

@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.evaluation.points import GRID_MS
-from gaia_grpc.evaluation.recorded_classes import Seat
+from tools.evaluation.points import GRID_MS
+from tools.evaluation.recorded_classes import Seat
 
 HOUR_MS = 3_600_000
 MIN_CLASS = 10

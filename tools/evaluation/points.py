@@ -11,7 +11,6 @@ from collections.abc import Iterator, Sequence
 from random import Random
 from typing import NamedTuple
 
-from gaia_grpc.evaluation.logs import App, Log, Step
 from gaia_grpc.state.alerts.app_rates import AppRates
 from gaia_grpc.state.base.commands import FEATURE_LEVEL, FIRST_LEVEL
 from gaia_grpc.state.base.context import Context
@@ -24,6 +23,7 @@ from gaia_grpc.state.models import any_1
 from gaia_grpc.state.models.form import Model
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
+from tools.evaluation.logs import App, Log, Step
 
 GRID_MS = 20_000
 MIN_STEPS = 5

@@ -3,12 +3,12 @@
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from gaia_grpc.evaluation.logs import App, Log
-from gaia_grpc.evaluation.points import GRID_MS
-from gaia_grpc.evaluation.recorded_classes import CLASS_SIZE, replay, sittings
-from gaia_grpc.evaluation.report import Target, table
-from gaia_grpc.evaluation.senders import MAX_QUESTIONS, ByMetrics, BySets, Sender, as_answers
-from gaia_grpc.evaluation.teacher_list import (
+from tools.evaluation.logs import App, Log
+from tools.evaluation.points import GRID_MS
+from tools.evaluation.recorded_classes import CLASS_SIZE, replay, sittings
+from tools.evaluation.report import Target, table
+from tools.evaluation.senders import MAX_QUESTIONS, ByMetrics, BySets, Sender, as_answers
+from tools.evaluation.teacher_list import (
     MIN_BASE_RATE,
     Board,
     ListScore,

@@ -17,11 +17,11 @@ from gaia_grpc.classroom.recordings import RecordedMetric
 from gaia_grpc.client import Client
 from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.evaluation.fitting import RELEASED, Part, fit_weights, inputs_of
-from gaia_grpc.evaluation.logs import App, Log
-from gaia_grpc.evaluation.points import Classroom
-from gaia_grpc.evaluation.scores import Interval, auc, bootstrap
 from gaia_grpc.offline.what_if import metrics_of
+from tools.evaluation.fitting import RELEASED, Part, fit_weights, inputs_of
+from tools.evaluation.logs import App, Log
+from tools.evaluation.points import Classroom
+from tools.evaluation.scores import Interval, auc, bootstrap
 
 LEAST_STUDENTS = 40
 LEAST_STRUGGLES = 100

@@ -20,8 +20,8 @@ import numpy as np
 from gaia.alert.v1 import alert_pb2
 
 from gaia_grpc.classroom.recordings import Recording
-from gaia_grpc.evaluation import list_report, replayed, typing_honesty, wheel_spinning
-from gaia_grpc.evaluation.live_window import (
+from tools.evaluation import list_report, replayed, typing_honesty, wheel_spinning
+from tools.evaluation.live_window import (
     LEAST_STRUGGLES,
     AlarmScore,
     AppScore,
@@ -30,9 +30,9 @@ from gaia_grpc.evaluation.live_window import (
     score_alarms,
     score_app,
 )
-from gaia_grpc.evaluation.logs import App, read_apps
-from gaia_grpc.evaluation.points import GRID_MS, MIN_STEPS
-from gaia_grpc.evaluation.report import INTRODUCTION, Target, plot, table, target_lines
+from tools.evaluation.logs import App, read_apps
+from tools.evaluation.points import GRID_MS, MIN_STEPS
+from tools.evaluation.report import INTRODUCTION, Target, plot, table, target_lines
 
 LEAST_BELOW_BASE = 0.15
 """Share by which T1's Brier score is below that of the base rate."""

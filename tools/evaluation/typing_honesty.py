@@ -11,8 +11,6 @@ from typing import NamedTuple
 
 import numpy as np
 
-from gaia_grpc.evaluation.data import FREIHAUT, SWELL, rows
-from gaia_grpc.evaluation.scores import Score, score
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.detector.answers import WINDOW_MS
 from gaia_grpc.state.detector.app_model import AppModel
@@ -23,6 +21,8 @@ from gaia_grpc.state.detector.text import is_pushed
 from gaia_grpc.state.models import any_1
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
+from tools.evaluation.data import FREIHAUT, SWELL, rows
+from tools.evaluation.scores import Score, score
 
 MINUTE_MS = 60_000
 FRUSTRATED = 5.0

@@ -1,11 +1,11 @@
-"""`python -m gaia_grpc.evaluation fit|evaluate|fit-grader`."""
+"""`python -m tools.evaluation fit|evaluate|fit-grader`."""
 
 import argparse
 import sys
 from pathlib import Path
 
 from gaia_grpc.errors import GaiaError
-from gaia_grpc.evaluation.data import VARIABLE, answers_folder, data_folder
+from tools.evaluation.data import VARIABLE, answers_folder, data_folder
 
 REPORT_FOLDER = "build/evaluation"
 FAILED, NO_DATA = 1, 2
@@ -13,7 +13,7 @@ FAILED, NO_DATA = 1, 2
 
 def main() -> int:
     """0: done, and every target met; 1: a target is missed, or the fit is no better; 2: no data."""
-    parser = argparse.ArgumentParser(prog="gaia_grpc.evaluation", description=__doc__)
+    parser = argparse.ArgumentParser(prog="tools.evaluation", description=__doc__)
     parser.add_argument("command", choices=("fit", "evaluate", "fit-grader"))
     parser.add_argument("--data", default="", help=f"folder of the logs; default {VARIABLE}")
     parser.add_argument("--report", default=REPORT_FOLDER, help="folder of the report")
@@ -29,7 +29,7 @@ def main() -> int:
     chosen = parser.parse_args()
     try:
         try:
-            from gaia_grpc.evaluation import grader, judge, school
+            from tools.evaluation import grader, judge, school
         except ModuleNotFoundError as error:
             print(f"error: {error}; install the extra `evaluate`", file=sys.stderr)
             return NO_DATA

@@ -10,10 +10,10 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.classroom.recordings import RecordedMetric
 from gaia_grpc.common.question_limits import MAX_OPEN_SETS, MAX_SET_SIZE, OWN_APP
-from gaia_grpc.evaluation.logs import Log
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.offline import OfflineState
 from gaia_grpc.state.windows.timelines import LIVE
+from tools.evaluation.logs import Log
 
 RIGHT, WRONG = "1", "2"
 """The texts that a student hands in."""

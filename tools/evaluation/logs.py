@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from gaia_grpc.classroom.recordings import RecordedMetric, RecordingFormat, read_recording
-from gaia_grpc.evaluation.data import COGNITIVE_TUTOR, STEP_TABLES, count, rows, time_ms
+from tools.evaluation.data import COGNITIVE_TUTOR, STEP_TABLES, count, rows, time_ms
 
 TUTOR = "tutor"
 BEGIN_MS = 1_000_000_000

@@ -16,11 +16,11 @@ from sklearn.model_selection import GroupKFold
 from sklearn.pipeline import make_pipeline
 from sklearn.preprocessing import StandardScaler
 
-from gaia_grpc.evaluation.data import ASSISTMENTS, count, rows
-from gaia_grpc.evaluation.scores import Score, score
 from gaia_grpc.state.detector.features import WINDOW_MS, read
 from gaia_grpc.state.windows.packing import MICRO
 from gaia_grpc.state.windows.student_window import StudentWindow
+from tools.evaluation.data import ASSISTMENTS, count, rows
+from tools.evaluation.scores import Score, score
 
 MASTERY = 3
 SPINNING = 10

@@ -16,12 +16,12 @@ from typing import NamedTuple
 import numpy as np
 
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.evaluation.fitting import fit_weights, inputs_of, model_of
-from gaia_grpc.evaluation.logs import App
-from gaia_grpc.evaluation.points import GRID_MS, Classroom, Look, labelled
-from gaia_grpc.evaluation.scores import Interval, Score, bootstrap, difference, score
 from gaia_grpc.state.base.settings import Settings
 from gaia_grpc.state.detector.severity import MEDIUM, SeverityState, read_ladder, step
+from tools.evaluation.fitting import fit_weights, inputs_of, model_of
+from tools.evaluation.logs import App
+from tools.evaluation.points import GRID_MS, Classroom, Look, labelled
+from tools.evaluation.scores import Interval, Score, bootstrap, difference, score
 
 COOLDOWN_MS = 300_000
 GAP_MS = 300_000

@@ -1,0 +1,4 @@
+"""Programs that measure and tune GAIA. They run from a clone, and are not installed.
+
+evaluation/     `make evaluate`, `make fit` and `make fit-grader`
+"""
