@@ -1,5 +1,6 @@
-"""Measures speed and memory for `gaia bench`, on real peers with fsync.
+"""Measures speed and memory for `make bench`, on real peers with fsync.
 
+__main__.py         the options, and the table of results
 run.py              all cases by name, their order, and the report
 load.py             calls a function again and again, and measures each call
 bed.py              a new cluster with a client; CPU, log bytes and memory for each operation

@@ -103,8 +103,8 @@ def _print_timings(report: ClassReport) -> None:
         print(f"  {label}".ljust(LABEL_WIDTH) + _columns(*values))
     summary = (
         f"The lesson took {report.wall_s:.1f} s, with {report.metrics_per_s:,.0f} metrics and "
-        f"{report.tasks_per_s:,.1f} tasks per second. That is the pace of the simulation; "
-        "`gaia bench` measures the cluster's limits."
+        f"{report.tasks_per_s:,.1f} tasks per second. That is the pace of the simulation, "
+        "not the cluster's limit."
     )
     print(f"\n{textwrap.fill(summary, WIDTH)}\nLeader changes: {report.failovers}")
 

@@ -9,8 +9,9 @@ import gc
 import io
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextvars import copy_context
+from typing import Any
 
 import typer
 
@@ -40,14 +41,16 @@ def main(arguments: Sequence[str] | None = None) -> int:
         os.environ.setdefault("GRPC_ENABLE_FORK_SUPPORT", "0")
     # gRPC's C core prints broken connections, but the commands report them already.
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
+    return run_program("gaia", lambda: make_program(_first_word(given)), given)
+
+
+def run_program(name: str, make: Callable[[], Any], words: Sequence[str]) -> int:
+    """Makes a program of typer, runs it and returns its exit code."""
     try:
         with credentials.restored():
-            command = make_program(_first_word(given))
-            credentials.add_option(command)
+            command = credentials.add_option(make())
             # What its options note, such as the school, ends with the command.
-            outcome = copy_context().run(
-                command, args=given, prog_name="gaia", standalone_mode=False
-            )
+            outcome = copy_context().run(command, args=words, prog_name=name, standalone_mode=False)
         sys.stdout.flush()
     except typer.TyperException as error:
         return _print_error(_usage_text(error), error.exit_code)

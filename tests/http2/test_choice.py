@@ -86,7 +86,6 @@ async def test_the_sdk_takes_its_argument_then_the_variable(monkeypatch):
         "serve --secure --host 127.0.0.1 --data-dir DIR",
         "up --data-dir DIR",
         "demo",
-        "bench --out DIR",
         "init --new --host 127.0.0.1 --root DIR",
     ],
 )

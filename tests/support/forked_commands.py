@@ -22,7 +22,7 @@ from tests.support.command_fork import CLIENT, start_fork
 HERE = Path(__file__).parent
 ENVIRONMENT = peer_environment()
 """From before any test has changed it."""
-LASTING = ("bench", "conformance", "demo", "serve", "up", "web", "worker")
+LASTING = ("conformance", "demo", "serve", "up", "web", "worker")
 """These commands handle signals, which a fork gets only through `start_python`."""
 
 

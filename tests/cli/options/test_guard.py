@@ -58,9 +58,6 @@ ELSEWHERE = {
         "cli/test_flows.py::test_a_requeue_from_the_start_discards_unread_messages_only_if_told"
     ),
     "up --restart": "cli/test_up.py::test_a_killed_peer_is_told_and_started_again_where_asked",
-    "bench --json --out": (
-        "cli/options/test_results.py::test_bench_writes_to_its_folder_and_prints_json"
-    ),
     "conformance --json": "cli/options/test_results.py::test_conformance_prints_json",
 }
 

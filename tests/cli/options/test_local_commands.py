@@ -191,8 +191,6 @@ CASES = [
          faults=["a", "b"], balanced=True),
     *(case(f"conformance --worker sh --only a --{fault}", "testing._conformance._run.run_test",
            faults=["a", fault], balanced=False) for fault in OPTIONAL_FAULTS),
-    case("bench --only a --only b --quick --flood-seconds 7 --transport grpcio",
-         "benchmarks.run.run_benchmarks", TRANSPORT, only=["a", "b"], quick=True, flood_s=7),
     case(f"{ROSTER} --ids id --teacher-role a --teacher-role b --date 1970-01-02 --delta",
          "cli.schools.roster_import.read_export", now_ms=86_400_000, id_column="id",
          teacher_roles=["a", "b"], delta=True),

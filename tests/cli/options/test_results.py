@@ -1,28 +1,11 @@
 """Options that choose what a command does with the results of its work, which is replaced."""
 
 import json
-from types import SimpleNamespace
 
 import pytest
 
 from gaia_grpc.testing._conformance import _run
 from tests.cli.options.program import run
-from tests.support.lazy_names import replace_everywhere
-
-
-def test_bench_writes_to_its_folder_and_prints_json(tmp_path, monkeypatch, capsys):
-    async def measure(only, **options):
-        assert only == []
-        return SimpleNamespace(failed=[])
-
-    def write_report(report, folder):
-        (folder / "report.json").write_text('{"figures": []}')
-        return folder / "report.html", folder / "report.json"
-
-    replace_everywhere(monkeypatch, "gaia_grpc.benchmarks.run.run_benchmarks", measure)
-    replace_everywhere(monkeypatch, "gaia_grpc.benchmarks.run.write_report", write_report)
-    assert run(["bench", "--out", str(tmp_path), "--json"]) == 0
-    assert capsys.readouterr().out == (tmp_path / "report.json").read_text()
 
 
 def test_conformance_prints_json(monkeypatch, capsys):

@@ -1,16 +1,19 @@
-"""`gaia bench`: measures this machine and compares the figures with their targets."""
+"""`make bench`: measures this machine and compares the figures with their targets."""
 
 import sys
+from collections.abc import Sequence
+from functools import partial
 from pathlib import Path
 from typing import Annotated
 
 import typer
 
+from gaia_grpc.benchmarks import interpreter
+from gaia_grpc.benchmarks.run import number, run_benchmarks, verdict, write_report
+from gaia_grpc.cli.main import run_program
 from gaia_grpc.cli.options import JsonOption, TransportOption, run_async, use_transport
 from gaia_grpc.cli.output import print_table
 from gaia_grpc.cli.secure.credentials import use_none
-lazy from gaia_grpc.benchmarks import interpreter
-lazy from gaia_grpc.benchmarks.run import number, run_benchmarks, verdict, write_report
 
 
 def _tell(name: str) -> None:
@@ -84,3 +87,15 @@ def bench(
     for line in report.failed:
         print(f"error: {line}", file=sys.stderr)
     return 1 if report.failed else 0
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Returns 1 if a case has failed, and 2 for wrong arguments."""
+    app = typer.Typer(add_completion=False, rich_markup_mode=None, pretty_exceptions_enable=False)
+    app.command()(bench)
+    make = partial(typer.main.get_command, app)
+    return run_program("python -m gaia_grpc.benchmarks", make, arguments)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

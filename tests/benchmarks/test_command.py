@@ -1,19 +1,23 @@
-"""The code of `gaia bench`, with tiny sizes. Only `make bench` measures."""
+"""The code of `make bench`, with tiny sizes that measure nothing."""
 
 import json
+import os
 import re
 import socket
+import sys
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from gaia_grpc.benchmarks import devices, run
+from gaia_grpc.benchmarks.__main__ import main
 from gaia_grpc.benchmarks.bed import Bed
 from gaia_grpc.benchmarks.figures import Figure, Report, quantile, repeat_until
 from gaia_grpc.benchmarks.profile import shares
 from gaia_grpc.benchmarks.run import markdown, number, verdict, write_report
-from gaia_grpc.cli.main import main
 from gaia_grpc.errors import UnavailableError
+from gaia_grpc.http2.choice import VARIABLE as TRANSPORT
 
 
 def test_quantiles_are_by_nearest_rank() -> None:
@@ -98,7 +102,7 @@ def test_the_load_scenarios_lose_nothing_and_another_case_may_fail(
 
     monkeypatch.setattr(run, "CASES", {**run.CASES, "register": fail})
     only = ["--only", "register", "--only", "load"]
-    assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 1
+    assert main(["--quick", *only, "--out", str(tmp_path)]) == 1
     assert "error: register: no peer answers" in capsys.readouterr().err
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     missing = {each["name"]: each for each in figures if each["name"].endswith("missing")}
@@ -115,7 +119,7 @@ def test_every_case_runs(
         closed.bind(("127.0.0.1", 0))
         # A proxy for the web. No connection of ours may use it.
         monkeypatch.setenv("http_proxy", f"http://127.0.0.1:{closed.getsockname()[1]}")
-        assert main(["bench", "--quick", "--out", str(tmp_path)]) == 0
+        assert main(["--quick", "--out", str(tmp_path)]) == 0
     report = json.loads((tmp_path / "bench.json").read_text())
     names = [each["name"] for each in report["figures"]]
     assert len(names) == len(set(names)) == 71
@@ -142,7 +146,7 @@ def test_a_measurement_that_starts_too_late_has_one_sample():
 @pytest.mark.benchmark
 def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_path):
     only = ["--only", "worker", "--only", "devices"]
-    assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
+    assert main(["--quick", *only, "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     # 30 plain and 30 typed tasks; then 6 and 20 devices with two batches each, and 4 alerts
     assert [figure["samples"] for figure in figures[:5]] == [30, 30, 12, 40, 4]
@@ -155,7 +159,7 @@ def test_a_real_worker_ends_every_task_and_each_device_sends_its_batches(tmp_pat
 @pytest.mark.uncounted
 def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_path):
     only = ["--only", "one-core-lesson", "--only", "long-lesson", "--only", "reconnect"]
-    assert main(["bench", "--quick", *only, "--out", str(tmp_path)]) == 0
+    assert main(["--quick", *only, "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert all(figure["machine_speed"] > 0 for figure in figures)
     for ages in (figures.pop(5), figures.pop(2)):
@@ -173,7 +177,7 @@ def test_devices_reconnect_with_tls_and_each_gets_stuck_in_a_long_lesson(tmp_pat
 @pytest.mark.uncounted
 @pytest.mark.parametrize("case", ["overload", "stub-overload"])
 def test_each_multiple_of_the_capacity_gets_acknowledgements_and_alerts(tmp_path, case):
-    assert main(["bench", "--quick", "--only", case, "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", case, "--out", str(tmp_path)]) == 0
     _, *figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     floods = {each["name"]: each["value"] for each in figures[12:]}
     figures = figures[:12]
@@ -190,7 +194,7 @@ def test_each_multiple_of_the_capacity_gets_acknowledgements_and_alerts(tmp_path
 @pytest.mark.long
 @pytest.mark.benchmark
 def test_each_answer_gets_a_proposal_of_the_embedded_grader(tmp_path):
-    assert main(["bench", "--quick", "--only", "grading", "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", "grading", "--out", str(tmp_path)]) == 0
     [figure] = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert (figure["samples"], figure["guide"]) == (6, 250)
 
@@ -198,7 +202,7 @@ def test_each_answer_gets_a_proposal_of_the_embedded_grader(tmp_path):
 @pytest.mark.long
 @pytest.mark.benchmark
 def test_each_browser_sends_its_batches_and_each_stuck_student_reaches_the_board(tmp_path):
-    assert main(["bench", "--quick", "--only", "browsers", "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", "browsers", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     # 40 browsers with two steps each, 4 of which have errors; timers decide on the batches
     steps, alerts, batches, _, connections = (figure["samples"] for figure in figures)
@@ -209,7 +213,7 @@ def test_each_browser_sends_its_batches_and_each_stuck_student_reaches_the_board
 @pytest.mark.long
 @pytest.mark.benchmark
 def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_path):
-    assert main(["bench", "--quick", "--only", "capacity", "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", "capacity", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     # by gRPC and by browser: two steps with two new students each
     assert [figure["samples"] for figure in figures] == [2, 2, 2] * 2
@@ -220,7 +224,7 @@ def test_a_school_grows_and_each_new_students_alert_reaches_the_own_board(tmp_pa
 @pytest.mark.benchmark
 @pytest.mark.uncounted
 def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_lesson(tmp_path):
-    assert main(["bench", "--quick", "--only", "passes", "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", "passes", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert [figure["samples"] for figure in figures] == [12, 24, 24]
     assert "times 200" in figures[1]["how"]
@@ -229,7 +233,7 @@ def test_ten_expensive_passes_cost_no_request_for_help_no_leader_and_no_past_les
 @pytest.mark.long
 @pytest.mark.benchmark
 def test_every_answer_of_a_class_that_has_joined_reaches_the_grid(tmp_path):
-    assert main(["bench", "--quick", "--only", "grid", "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", "grid", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert [figure["samples"] for figure in figures] == [10, 5, 10, 10]
 
@@ -237,14 +241,46 @@ def test_every_answer_of_a_class_that_has_joined_reaches_the_grid(tmp_path):
 @pytest.mark.long
 @pytest.mark.benchmark
 def test_the_students_page_loads_during_imports_and_a_whole_export_in_parts(tmp_path):
-    assert main(["bench", "--quick", "--only", "imports", "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", "imports", "--out", str(tmp_path)]) == 0
     figures = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert [figure["samples"] for figure in figures[1:]] == [1, 1]
 
 
 @pytest.mark.benchmark
 def test_no_write_fails_in_a_short_outage(tmp_path):
-    assert main(["bench", "--quick", "--only", "outage", "--out", str(tmp_path)]) == 0
+    assert main(["--quick", "--only", "outage", "--out", str(tmp_path)]) == 0
     recovery, successes = json.loads((tmp_path / "bench.json").read_text())["figures"]
     assert recovery["samples"] > 0
     assert successes["value"] == 100
+
+
+def test_the_options_reach_the_run_and_its_report(tmp_path, monkeypatch, capsys):
+    async def measure(only, *, quick, tell, flood_s):
+        assert (only, quick, flood_s, os.environ[TRANSPORT]) == (["a", "b"], True, 7, "grpcio")
+        return SimpleNamespace(failed=[])
+
+    def write_report(report, folder):
+        (folder / "report.json").write_text('{"figures": []}')
+        return folder / "report.html", folder / "report.json"
+
+    monkeypatch.setattr("gaia_grpc.benchmarks.__main__.run_benchmarks", measure)
+    monkeypatch.setattr("gaia_grpc.benchmarks.__main__.write_report", write_report)
+    options = "--only a --only b --quick --flood-seconds 7 --transport grpcio --json --out"
+    assert main([*options.split(), str(tmp_path)]) == 0
+    assert capsys.readouterr().out == (tmp_path / "report.json").read_text()
+
+
+@pytest.mark.parametrize(
+    ("options", "text"),
+    [
+        ("--only nothing", "no case nothing"),
+        ("--transport nghttp2", "pip install 'gaia-grpc[nghttp2]'"),
+    ],
+)
+def test_a_wrong_option_is_one_line(options, text, tmp_path, monkeypatch, capsys):
+    monkeypatch.setitem(sys.modules, "ngh2", None)
+    monkeypatch.delitem(sys.modules, "gaia_grpc.http2.connection", raising=False)
+    assert main([*options.split(), "--out", str(tmp_path)]) == 2
+    [line] = capsys.readouterr().err.splitlines()
+    assert text in line
+    assert list(tmp_path.iterdir()) == []
