@@ -7,12 +7,12 @@ from types import SimpleNamespace
 
 import pytest
 
-from gaia_grpc.benchmarks import figures
-from gaia_grpc.benchmarks.bed import make_bed
-from gaia_grpc.benchmarks.queue import register_session
-from gaia_grpc.benchmarks.run import measure_sync
 from gaia_grpc.common import syncing
 from gaia_grpc.testing import Cluster
+from tools.benchmarks import figures
+from tools.benchmarks.bed import make_bed
+from tools.benchmarks.queue import register_session
+from tools.benchmarks.run import measure_sync
 
 
 async def test_a_session_stays_alive_in_a_case_that_outlasts_the_timeouts():

@@ -10,14 +10,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from gaia_grpc.benchmarks import devices, run
-from gaia_grpc.benchmarks.__main__ import main
-from gaia_grpc.benchmarks.bed import Bed
-from gaia_grpc.benchmarks.figures import Figure, Report, quantile, repeat_until
-from gaia_grpc.benchmarks.profile import shares
-from gaia_grpc.benchmarks.run import markdown, number, verdict, write_report
 from gaia_grpc.errors import UnavailableError
 from gaia_grpc.http2.choice import VARIABLE as TRANSPORT
+from tools.benchmarks import devices, run
+from tools.benchmarks.__main__ import main
+from tools.benchmarks.bed import Bed
+from tools.benchmarks.figures import Figure, Report, quantile, repeat_until
+from tools.benchmarks.profile import shares
+from tools.benchmarks.run import markdown, number, verdict, write_report
 
 
 def test_quantiles_are_by_nearest_rank() -> None:
@@ -263,8 +263,8 @@ def test_the_options_reach_the_run_and_its_report(tmp_path, monkeypatch, capsys)
         (folder / "report.json").write_text('{"figures": []}')
         return folder / "report.html", folder / "report.json"
 
-    monkeypatch.setattr("gaia_grpc.benchmarks.__main__.run_benchmarks", measure)
-    monkeypatch.setattr("gaia_grpc.benchmarks.__main__.write_report", write_report)
+    monkeypatch.setattr("tools.benchmarks.__main__.run_benchmarks", measure)
+    monkeypatch.setattr("tools.benchmarks.__main__.write_report", write_report)
     options = "--only a --only b --quick --flood-seconds 7 --transport grpcio --json --out"
     assert main([*options.split(), str(tmp_path)]) == 0
     assert capsys.readouterr().out == (tmp_path / "report.json").read_text()

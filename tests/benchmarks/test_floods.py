@@ -7,10 +7,10 @@ from unittest.mock import AsyncMock
 import pytest
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.benchmarks import floods
-from gaia_grpc.benchmarks.bed import Bed, make_bed
-from gaia_grpc.benchmarks.frames import Counts
 from gaia_grpc.testing import Cluster
+from tools.benchmarks import floods
+from tools.benchmarks.bed import Bed, make_bed
+from tools.benchmarks.frames import Counts
 
 
 class FakeCluster:

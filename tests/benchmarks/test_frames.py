@@ -4,10 +4,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from gaia_grpc.benchmarks import frames
-from gaia_grpc.benchmarks.frames import Callers, Counts
 from gaia_grpc.common.credentials import Credentials
 from gaia_grpc.common.peer_names import CLUSTER
+from tools.benchmarks import frames
+from tools.benchmarks.frames import Callers, Counts
 
 DATA, HEADERS, RST_STREAM, SETTINGS, PING, WINDOW_UPDATE = 0, 1, 3, 4, 6, 8
 END_STREAM = ACK = 1

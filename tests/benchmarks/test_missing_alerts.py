@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.benchmarks import devices, overload
+from tools.benchmarks import devices, overload
 
 
 class FakeSchool:

@@ -9,8 +9,8 @@ from unittest.mock import AsyncMock, MagicMock, Mock
 
 import pytest
 
-from gaia_grpc.benchmarks import others
-from gaia_grpc.benchmarks.others import turns
+from tools.benchmarks import others
+from tools.benchmarks.others import turns
 
 
 def unchanged(function):

@@ -13,17 +13,17 @@ from unittest.mock import AsyncMock
 
 import pytest
 
-from gaia_grpc.benchmarks import dialog, others, run
-from gaia_grpc.benchmarks.bed import Cost, make_bed
-from gaia_grpc.benchmarks.load import repeat
-from gaia_grpc.benchmarks.others import compare as comparison
-from gaia_grpc.benchmarks.others import dbos, install, steps, temporal, turns
-from gaia_grpc.benchmarks.others.compare import CYCLES, ETCD, GAIA, WRITES, compare
-from gaia_grpc.benchmarks.others.etcd import encode_put
-from gaia_grpc.benchmarks.others.install import MissingError, find_conda_program, find_program
-from gaia_grpc.benchmarks.others.system import System, run_program, run_server
 from gaia_grpc.errors import InvariantError
 from gaia_grpc.testing import Cluster
+from tools.benchmarks import dialog, others, run
+from tools.benchmarks.bed import Cost, make_bed
+from tools.benchmarks.load import repeat
+from tools.benchmarks.others import compare as comparison
+from tools.benchmarks.others import dbos, install, steps, temporal, turns
+from tools.benchmarks.others.compare import CYCLES, ETCD, GAIA, WRITES, compare
+from tools.benchmarks.others.etcd import encode_put
+from tools.benchmarks.others.install import MissingError, find_conda_program, find_program
+from tools.benchmarks.others.system import System, run_program, run_server
 
 
 async def do_nothing() -> None:
@@ -231,7 +231,7 @@ async def test_a_task_that_skips_a_step_is_not_counted():
 
 
 async def test_a_program_that_hangs_is_ended(monkeypatch):
-    monkeypatch.setattr("gaia_grpc.benchmarks.others.system.RUN_TIMEOUT_S", 0.01)
+    monkeypatch.setattr("tools.benchmarks.others.system.RUN_TIMEOUT_S", 0.01)
     with pytest.raises(MissingError, match="sleep did not end"):
         await run_program("sleep", ["sleep", "600"])
 

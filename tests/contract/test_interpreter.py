@@ -9,8 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.benchmarks.interpreter import describe
 from tests.support.pages import ROOT
+from tools.benchmarks.interpreter import describe
 
 NEW = f'exec "{sys.executable}" "$@"'
 OLD = (

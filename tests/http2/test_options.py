@@ -60,9 +60,8 @@ def test_each_option_has_a_test():
     source = ROOT / "gaia_grpc"
     setting = re.compile(r'(?<!\.get\()(?<!seconds\()"grpc\.([a-z0-9_.]+)"[,:]')
     found = [
-        (file, name)
+        (path.relative_to(source).as_posix(), name)
         for path in source.rglob("*.py")
-        if not (file := path.relative_to(source).as_posix()).startswith("benchmarks/")
         for name in setting.findall(re.sub(r"\s", "", path.read_text(encoding="utf-8")))
         if name not in SWITCHES
     ]

@@ -13,7 +13,6 @@ from tests.limits.backtracking import Machine, slow_text
 from tests.limits.expressions import in_javascript, in_python, in_script
 
 EXCUSED = {
-    "benchmarks/profile.py _part_of": "names of our own functions",
     "cli/call/reference.py Reference": "our own manual",
     "cli/init/files.py peer_toml": "our own file",
     "client/rpc_errors.py _unreachable_text": "an error of the gRPC library",

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from fnmatch import fnmatch
 
-from gaia_grpc.benchmarks.run import number
 from tests.report.measure import Measured
 from tests.report.target import Target
+from tools.benchmarks.run import number
 
 
 class Verdict(StrEnum):

@@ -80,7 +80,7 @@ def measure(targets: Iterable[Target], folder: Path, *, runs: int, quick: bool) 
     if cases := sorted({target.case for target in targets if target.case} | beside):
         (folder / "bench.json").unlink(missing_ok=True)
         only = [word for case in cases for word in ("--only", case)]
-        run(["-m", "gaia_grpc.benchmarks", "--out", str(folder), *only, *["--quick"] * quick])
+        run(["-m", "tools.benchmarks", "--out", str(folder), *only, *["--quick"] * quick])
         report = json.loads((folder / "bench.json").read_text(encoding="utf-8"))
         found.figures, found.machine = report["figures"], report["machine"]
     if not quick:

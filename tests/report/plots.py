@@ -5,8 +5,8 @@ from collections.abc import Sequence
 from html import escape
 from typing import Any
 
-from gaia_grpc.benchmarks.figures import SPREAD
-from gaia_grpc.benchmarks.run import number
+from tools.benchmarks.figures import SPREAD
+from tools.benchmarks.run import number
 
 WIDTH = 900
 LABELS = 400

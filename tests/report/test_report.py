@@ -5,7 +5,6 @@ from pathlib import Path
 
 import pytest
 
-from gaia_grpc.benchmarks.run import CASES, FRESH_CASES
 from tests.mutants.catalogue import named_tests
 from tests.report.behaviour import BEHAVIOUR
 from tests.report.figures import FIGURES
@@ -13,6 +12,7 @@ from tests.report.judge import Line, Verdict, judge
 from tests.report.measure import CommandResult, FunctionResult, Measured, read_tests
 from tests.report.page import Page, html, make_page, markdown
 from tests.report.target import Target
+from tools.benchmarks.run import CASES, FRESH_CASES
 
 TARGETS = [target for section in {**BEHAVIOUR, **FIGURES}.values() for target in section]
 FIGURE = {"name": "claim, p99", "guide": 5.0, "unit": "ms", "higher_is_better": False}

@@ -11,7 +11,6 @@ from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
-from gaia_grpc.benchmarks.simulated import Device
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.services.metrics.gate import (
     LONGEST_RETRY_MS,
@@ -26,6 +25,7 @@ from gaia_grpc.state.windows.packing import decode_column, pack_batch
 from gaia_grpc.state.windows.sampling import SAMPLED_TYPES
 from tests.services.test_metrics import get_aggregate, make_batch, publish
 from tests.support.served_peer import TIMEOUT_S, Serve, ServedPeer, eventually, failure_of
+from tools.benchmarks.simulated import Device
 
 
 class Clock:

@@ -20,7 +20,6 @@ from google.protobuf import json_format
 from google.protobuf.message_factory import GetMessageClass
 from google.rpc import error_details_pb2, status_pb2
 
-from gaia_grpc.benchmarks.figures import peak_resident_mb
 from gaia_grpc.client.rpc_errors import to_gaia_error
 from gaia_grpc.services.registry import SERVICES
 from gaia_grpc.web.doors.gateway import LEFT_OUT, PACKAGES, public_methods
@@ -31,6 +30,7 @@ from tests.support.pages import ROOT
 from tests.support.patience import PATIENCE_S
 from tests.support.quick_run import few
 from tests.web.lesson import app_site
+from tools.benchmarks.figures import peak_resident_mb
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
