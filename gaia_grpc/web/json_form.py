@@ -1,70 +1,59 @@
 """The JSON form of protobuf messages.
 
-`json_format` decides anew for each value how to write it, which takes much of a call's time.
-Here that is decided once for each field. Messages with unusual fields are left to it.
+`json_format` is written in Python, and would take much of a call's time. protobuf-py writes JSON
+natively, but only for its own classes, so each message passes to it in binary.
 """
 
-import math
-from collections.abc import Callable
+from collections.abc import Iterable
 from functools import cache
-from typing import Any, Final
+from typing import Any, cast
 
-from google.protobuf.descriptor import FieldDescriptor
-from google.protobuf.json_format import MessageToDict
+import protobuf
 from google.protobuf.message import Message
-
-Convert = Callable[[Any], Any]
+from protobuf.wkt import FileDescriptorProto, FileDescriptorSet
 
 
 def plain(message: Message) -> dict[str, Any]:
     """Returns a message in its JSON form, as `gaia ... --json` prints it."""
-    fields = _fields_of(message.DESCRIPTOR)
-    if fields is None:
-        return MessageToDict(message)
-    found = {}
-    for field, value in message.ListFields():
-        name, convert = fields[field]
-        found[name] = convert(value)
-    return found
+    return cast("dict[str, Any]", protobuf.message_to_json_value(_convert(message)))
+
+
+def to_json(message: Message) -> str:
+    """Returns the compact text of that form."""
+    return _convert(message).to_json()
+
+
+def _convert(message: Message) -> protobuf.Message[Any]:
+    return _class_of(message.DESCRIPTOR).from_binary(message.SerializeToString())
 
 
 @cache
-def _fields_of(described: Any) -> dict[Any, tuple[str, Convert]] | None:
-    if described.file.package == "google.protobuf":
-        return None
-    found = {}
-    for field in described.fields:
-        convert = _converter(field)
-        if convert is None:
-            return None
-        found[field] = field.json_name, _for_each(convert) if field.is_repeated else convert
-    return found
+def _class_of(described: Any) -> type[protobuf.Message[Any]]:
+    found = _registry_of(described.file).message(described.full_name)
+    return cast("protobuf.DescMessage", found).type
 
 
-def _converter(field: Any) -> Convert | None:
-    if field.message_type is not None:
-        return None if field.message_type.GetOptions().map_entry else plain
-    if field.enum_type is not None:
-        names = {each.number: each.name for each in field.enum_type.values}
-        return lambda number: names.get(number, number)
-    return _SCALARS.get(field.type)
+@cache
+def _registry_of(file: Any) -> protobuf.Registry:
+    return FileDescriptorSet(file=[*map(_definition_of, _with_imports(file))]).to_registry()
 
 
-def _for_each(convert: Convert) -> Convert:
-    return lambda items: [*map(convert, items[:])]
+def _with_imports(file: Any) -> dict[Any, None]:
+    """Returns a file and all that it imports, each once and after its own imports."""
+    imported = (each for direct in file.dependencies for each in _with_imports(direct))
+    return dict.fromkeys((*imported, file))
 
 
-def _double(value: float) -> float | str:
-    if math.isfinite(value):
-        return value
-    return "NaN" if math.isnan(value) else "Infinity" if value > 0 else "-Infinity"
+def _definition_of(file: Any) -> FileDescriptorProto:
+    definition = FileDescriptorProto.from_binary(file.serialized_pb)
+    _add_json_names(definition.message_type, file.message_types_by_name)
+    return definition
 
 
-_SCALARS: Final[dict[int, Convert]] = {
-    FieldDescriptor.TYPE_STRING: str,
-    FieldDescriptor.TYPE_INT64: str,
-    FieldDescriptor.TYPE_SINT64: str,
-    FieldDescriptor.TYPE_INT32: int,
-    FieldDescriptor.TYPE_BOOL: bool,
-    FieldDescriptor.TYPE_DOUBLE: _double,
-}
+def _add_json_names(definitions: Iterable[Any], described: Any) -> None:
+    """protoc leaves these out of Python's stubs, and protobuf-py does not derive them."""
+    for definition in definitions:
+        message = described[definition.name]
+        for field in definition.field:
+            field.json_name = message.fields_by_name[field.name].json_name
+        _add_json_names(definition.nested_type, message.nested_types_by_name)

@@ -1,4 +1,4 @@
-"""The short way to JSON gives what protobuf's own does, for every response."""
+"""The web server writes every response as `gaia ... --json` does."""
 
 import json
 import math
@@ -9,7 +9,7 @@ from google.protobuf.json_format import MessageToDict
 from google.protobuf.message_factory import GetMessageClass
 
 from gaia_grpc.web.doors.gateway import public_methods
-from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.json_form import plain, to_json
 
 VALUES = {
     Field.TYPE_STRING: ["", "Zoë <b>"],
@@ -36,3 +36,4 @@ def test_each_response_has_the_same_text():
     for path, method in [*public_methods()] * 3:
         message = fill(GetMessageClass(method.output_type)(), draw)
         assert json.dumps(plain(message)) == json.dumps(MessageToDict(message)), path
+        assert json.dumps(json.loads(to_json(message))) == json.dumps(plain(message)), path

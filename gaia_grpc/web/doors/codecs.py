@@ -2,6 +2,7 @@
 
 protobuf's JSON is written in Python and would be the largest part of a browser's call. So the
 request of PublishMetrics, whose fields are all simple, has a short way that gives the same.
+protobuf-py reads faster, but holds the GIL throughout: 4 MiB would stall the loop twice as long.
 """
 
 import asyncio
@@ -22,7 +23,7 @@ from gaia_grpc.common.wire import read_varint
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.web.doors.exchange import SMALL_BODY_BYTES
 from gaia_grpc.web.doors.refusals import too_large
-from gaia_grpc.web.json_form import plain
+from gaia_grpc.web.json_form import to_json
 
 MAX_VALUES: Final = 400_000
 """4 MiB of metrics have 280,000. Each takes up to 160 bytes of memory, however short it is sent."""
@@ -88,7 +89,7 @@ class JsonCodec(BinaryCodec):
         return "json"
 
     def encode(self, message: Message) -> bytes:
-        return _ENCODE(plain(message)).encode()
+        return to_json(message).encode()
 
     def parse(self, data: bytes, kind: Any) -> Any:
         check_json_size(data)
@@ -180,7 +181,6 @@ _REQUEST_NAMES: Final = {
     for field in _fields(PublishMetricsRequest.DESCRIPTOR)
     for kind in _usual_types(field)
 }
-_ENCODE: Final = json.JSONEncoder(separators=(",", ":")).encode
 _DECODE_SIMPLE: Final = json.JSONDecoder(
     object_pairs_hook=_rename, parse_float=_finite, parse_constant=_finite
 ).decode
