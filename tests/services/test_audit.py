@@ -312,7 +312,7 @@ async def test_a_disk_that_hangs_holds_up_no_end(
     disk.set()
 
 
-def test_a_line_is_what_protobuf_would_write() -> None:
+def test_a_line_is_protobufs_json() -> None:
     event = access_pb2.AuditEvent()
     for field in access_pb2.AuditEvent.DESCRIPTOR.fields:
         if field.name == "student_ids":
@@ -325,6 +325,17 @@ def test_a_line_is_what_protobuf_would_write() -> None:
     event.time.FromMilliseconds(1_700_000_000_007)
     written = json_format.MessageToJson(event, indent=None, preserving_proto_field_name=True)
     assert (json.loads(line), len(line)) == (json.loads(written), len(f"{written}\n"))
+
+
+def test_the_stored_form_of_a_line(tmp_path: Path) -> None:
+    event = access_pb2.AuditEvent(
+        principal_id="é", reason="x" * 5_000, count=2, student_ids=["ana"], school_id="ash"
+    )
+    audits.append_lines(tmp_path, "n1", [(1_700_000_000_000, event)])
+    assert (tmp_path / "2023-11-14.jsonl").read_text() == (
+        '{"time": "2023-11-14T22:13:20.000Z", "node_id": "n1", "principal_id": "\\u00e9", '
+        f'"reason": "{"x" * 4_096}", "count": "2", "school_id": "ash", "student_ids": ["ana"]}}\n'
+    )
 
 
 ADVANCE = b"\x8a\x01\x00"
