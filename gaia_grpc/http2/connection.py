@@ -12,7 +12,6 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any, Final
 
-from gaia_grpc.common.cycles import free_transport
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.headers import Header
 from gaia_grpc.http2.limits import Limits
@@ -433,7 +432,6 @@ class Connection(asyncio.Protocol):
     def connection_lost(self, error: Exception | None) -> None:
         self._lose(getattr(error, "strerror", None) or "")
         self.set_timer(None)
-        free_transport(self.transport)
 
     def _lose(self, cause: str) -> None:
         if self.is_lost:

@@ -12,7 +12,6 @@ from gaia_grpc.client._failover._lifetime import Lifetime
 from gaia_grpc.client._typed.values._step_errors import _response_text
 from gaia_grpc.client.calls._responses import offer_id
 from gaia_grpc.common.background import background_task
-from gaia_grpc.common.cycles import free_transport
 
 
 def reports_of_abandoned(start):
@@ -53,7 +52,6 @@ def test_a_closed_transport_of_asyncio_is_freed_without_a_collection():
         transport, _ = await loop.create_connection(asyncio.Protocol, sock=ours)
         transport.close()
         await asyncio.sleep(0)
-        free_transport(transport)
         return weakref.ref(transport)
 
     gc.disable()

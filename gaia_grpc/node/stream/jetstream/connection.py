@@ -29,7 +29,6 @@ from nats.js.errors import APIError
 
 from gaia_grpc.common import cycles
 from gaia_grpc.common.addresses import is_loopback
-from gaia_grpc.common.cycles import free_transport
 from gaia_grpc.errors import ConfigError, StartupError, StorageFullError, UnavailableError
 from gaia_grpc.node.stream.api import RefusedError
 from gaia_grpc.node.stream.jetstream.credentials import read_login
@@ -87,8 +86,6 @@ class _Client(Client):
         finally:
             # They are cancelled, and their errors refer to this client.
             self._reading_task = self._ping_interval_task = self._flusher_task = None
-            if (writer := getattr(self._transport, "_bare_io_writer", None)) is not None:
-                free_transport(writer.transport)
 
     async def _close(self, status: int, do_cbs: bool = True) -> None:
         # nats-py ends its subscriptions only after it has written these, which may fail or hang.
