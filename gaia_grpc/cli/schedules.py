@@ -5,7 +5,6 @@ from typing import Annotated
 import typer
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.cli import task_options
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import duration_text, parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
@@ -17,6 +16,7 @@ from gaia_grpc.cli.output import (
     print_table,
     time_text,
 )
+from gaia_grpc.cli.tasks import options as task_options
 from gaia_grpc.client._tasks._schedules import missed_runs_of, step_warning
 
 app = typer.Typer(

@@ -7,7 +7,7 @@ import pytest
 from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.cli.output import print_table
-from gaia_grpc.cli.task_view import show_task
+from gaia_grpc.cli.tasks.view import show_task
 
 COLUMNS = ("TASK", "STATE", "WHAT IT DOES")
 ROWS = [("t-1", "pending", "grades the essays of a whole class"), ("t-2", "failed", "-")]

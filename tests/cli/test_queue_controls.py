@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from gaia_grpc.cli import bulk
+from gaia_grpc.cli.tasks import bulk
 from gaia_grpc.client import connect_blocking, new_task, task_filter
 from gaia_grpc.errors import TaskFailedError
 from tests.support.local_cluster import until

@@ -3,7 +3,7 @@
 from contextlib import nullcontext
 from unittest.mock import MagicMock
 
-from gaia_grpc.cli import task_output
+from gaia_grpc.cli.tasks import output as task_output
 from gaia_grpc.client import OutputChunk
 
 

@@ -8,7 +8,7 @@ from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.app import App, patched, step
 from gaia_grpc.cli.main import main
-from gaia_grpc.cli.task_view import print_steps
+from gaia_grpc.cli.tasks.view import print_steps
 from gaia_grpc.client import Client, Worker
 from gaia_grpc.testing import Cluster
 

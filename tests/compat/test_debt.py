@@ -28,7 +28,7 @@ def kinds(name, text, floor=32, oldest="0.12.0"):
         (SDK, "# An older peer ignores it.", "words about an older"),
         ("protos/gaia/task/v1/task.proto", "// Needs feature level 30.", "words about a level"),
         (SDK, '"""Deprecated: use `get`."""', "a deprecated"),
-        ("gaia_grpc/cli/tasks.py", 'app.command("ls", hidden=True)', "a hidden"),
+        ("gaia_grpc/cli/tasks/commands.py", 'app.command("ls", hidden=True)', "a hidden"),
         (SDK, "from gaia_grpc.client.peer import Peer as Peer", "a name"),
         ("tests/compat/programs/0.11.0.tar.xz", "", "a program"),
         ("tests/compat/0.11.0/api.tar.xz", "", "a program"),

@@ -11,7 +11,7 @@ from gaia.task.v1.task_pb2 import Task
 
 from gaia_grpc.cli.output import time_text
 from gaia_grpc.cli.schools.student_tasks import outputs_of
-from gaia_grpc.cli.task_view import state_text
+from gaia_grpc.cli.tasks.view import state_text
 from gaia_grpc.common.task_parts import (
     MESSAGE_SUFFIX,
     WAIT_TYPE,

@@ -18,7 +18,7 @@ from gaia_grpc.cli.output import (
     printable,
 )
 from gaia_grpc.cli.school_option import note_shared
-from gaia_grpc.cli.task_view import pause_text
+from gaia_grpc.cli.tasks.view import pause_text
 
 app = typer.Typer(
     help="Manage the retry policies of task types.", cls=ListByDefault, rich_markup_mode=None

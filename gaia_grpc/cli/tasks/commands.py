@@ -8,10 +8,8 @@ from typing import Annotated
 import typer
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.cli import bulk, task_options, task_policies
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.connect import connect
-from gaia_grpc.cli.dead_letters import list_dead, requeue_tasks
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.follow import follow
 from gaia_grpc.cli.options import (
@@ -35,9 +33,11 @@ from gaia_grpc.cli.output import (
     printable,
 )
 from gaia_grpc.cli.school_option import note_shared
-from gaia_grpc.cli.task_messages import ask_flow, send_signal
-from gaia_grpc.cli.task_output import show_output
-from gaia_grpc.cli.task_view import (
+from gaia_grpc.cli.tasks import bulk, options, policies
+from gaia_grpc.cli.tasks.dead_letters import list_dead, requeue_tasks
+from gaia_grpc.cli.tasks.messages import ask_flow, send_signal
+from gaia_grpc.cli.tasks.output import show_output
+from gaia_grpc.cli.tasks.view import (
     STATES,
     parse_state,
     print_holds,
@@ -55,7 +55,7 @@ from gaia_grpc.errors import ConfigError
 app = typer.Typer(
     help="Add, inspect and control tasks in the queue.", cls=ListByDefault, rich_markup_mode=None
 )
-app.add_typer(task_policies.app, name="policy")
+app.add_typer(policies.app, name="policy")
 
 TaskArgument = Annotated[str, typer.Argument(metavar="TASK_ID")]
 
@@ -246,9 +246,9 @@ def get_task(
 @app.command("enqueue")
 def enqueue_task(
     task_type: Annotated[str, typer.Argument(metavar="TYPE")],
-    payload: task_options.Payload = "",
-    affinity: task_options.Affinity = "",
-    priority: task_options.Priority = 0,
+    payload: options.Payload = "",
+    affinity: options.Affinity = "",
+    priority: options.Priority = 0,
     key: Annotated[
         str,
         typer.Option(
@@ -265,17 +265,17 @@ def enqueue_task(
     delay: Annotated[
         str | None, typer.Option("--delay", help="Delay before a worker can claim it, e.g. 10m.")
     ] = None,
-    deadline: task_options.Deadline = None,
+    deadline: options.Deadline = None,
     after: Annotated[
         list[str] | None,
         typer.Option(
             "--after", metavar="TASK_ID", help="Run only after this task has completed; repeatable."
         ),
     ] = None,
-    max_retries: task_options.Retries = None,
-    fair_key: task_options.FairKey = "",
-    account: task_options.Account = "",
-    student: task_options.Student = None,
+    max_retries: options.Retries = None,
+    fair_key: options.FairKey = "",
+    account: options.Account = "",
+    student: options.Student = None,
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:
@@ -293,7 +293,7 @@ def enqueue_task(
         max_retries=max_retries,
         fair_key=fair_key,
         account=account,
-        student_id=task_options.student_id_of(student),
+        student_id=options.student_id_of(student),
     )
     if ensure and not key:
         raise ConfigError("--ensure needs --key")
@@ -378,8 +378,8 @@ app.command("dead")(list_dead)
 app.command("requeue")(requeue_tasks)
 app.command("delete")(bulk.delete_tasks)
 app.command("output")(show_output)
-app.command("pause")(task_policies.pause_type)
-app.command("resume")(task_policies.resume_type)
+app.command("pause")(policies.pause_type)
+app.command("resume")(policies.resume_type)
 
 
 @app.command("stats")
@@ -406,7 +406,7 @@ def queue_stats(cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOptio
             which = f"{each.held:,} of {printable(each.task_type)}"
             print(f"held: {which}; see `gaia tasks explain {each.held_task_id}`")
     for pause in stats.pauses:
-        task_policies.show_pause(pause)
+        policies.show_pause(pause)
 
 
 def _watched_cells(task: task_pb2.Task) -> tuple[object, ...]:

@@ -11,7 +11,6 @@ from typing import Annotated
 import typer
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.cli import bulk
 from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption, run_async
@@ -26,7 +25,8 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 from gaia_grpc.cli.school_option import SCHOOL, note_shared
-from gaia_grpc.cli.task_view import show_task
+from gaia_grpc.cli.tasks import bulk
+from gaia_grpc.cli.tasks.view import show_task
 from gaia_grpc.client import Client
 from gaia_grpc.common.failure_causes import ID_DIGITS, FailureGroup, cause_of, group_failures
 from gaia_grpc.common.left_failed import MAX_READ, find_left_failed

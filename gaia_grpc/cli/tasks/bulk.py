@@ -26,7 +26,7 @@ from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
 from gaia_grpc.cli.output import counted, print_json, print_note, printable
 from gaia_grpc.cli.school_option import SCHOOL
-from gaia_grpc.cli.task_view import parse_state, state_text
+from gaia_grpc.cli.tasks.view import parse_state, state_text
 from gaia_grpc.client._tasks._bulk import update_all
 from gaia_grpc.common.credentials import VARIABLE
 from gaia_grpc.errors import ConfigError, GaiaError
