@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from tests.support.forked_commands import python_command
-from tests.support.quick_run import CATEGORIES
 
 ROOT = Path(__file__).resolve().parents[2]
 PROJECT = """
@@ -64,7 +63,7 @@ def make_clone(folder, needed, setup, venv_python=""):
     shutil.copy(ROOT / "conftest.py", folder)
     files = {
         "pyproject.toml": PROJECT.format(needed=needed),
-        "Makefile": f"setup setup-quick setup-scenarios:\n\t@echo $@ >> setups; {setup}\n",
+        "Makefile": f"setup setup-quick:\n\t@echo $@ >> setups; {setup}\n",
         ".venv/bin/python": f"#!/bin/sh\n{venv_python}\n",
         "tests/test_some.py": TESTS,
         "tests/test_quick.py": "def test_quick(): pass",
@@ -113,46 +112,17 @@ def test_a_set_up_that_does_not_help_is_tried_once(tmp_path, setup, cause):
         ("", "-malerts", True),
         ("", "tests/test_some.py", True),
         ("tests", "", True),
-        ("", "tests/test_some.py::test_quick -x", False),
-        ("", "tests/test_quick.py -k quick", False),
-        ("tests", "test_quick.py", False),
-        ("", "tests/test_some.py::test_marked", True),
-        ("", "tests/e2e/test_new.py::test_in_folder", True),
-        ("", "tests/test_quick.py tests/e2e", True),
+        ("", "-m metrics", True),
+        ("", "-k quick", True),
+        ("", "tests/test_quick.py", True),
     ],
 )
-def test_only_a_run_that_may_have_slow_tests_installs_all_tools(
-    tmp_path, folder, arguments, needs_tools
-):
+def test_only_a_run_that_chooses_tests_installs_all_tools(tmp_path, folder, arguments, needs_tools):
     make_clone(tmp_path, "pytest", "true", "exit 7")
     project = tmp_path / "pyproject.toml"
     project.write_text(project.read_text().replace("dev = []", 'dev = ["absent"]'))
     assert run_pytest(tmp_path / folder, *arguments.split()).returncode == (7 if needs_tools else 0)
     assert not needs_tools or (tmp_path / "setups").read_text() == "setup\n"
-
-
-@pytest.mark.parametrize(
-    ("arguments", "target"),
-    [
-        *((["-m", each], "setup-scenarios") for each in CATEGORIES),
-        (["-q", "-mmetrics or task_queue", "-n", "2"], "setup-scenarios"),
-        (["-m", "metrics or slow"], "setup"),
-        (["-m", "not metrics"], "setup"),
-        (["-m", "metrics", "tests"], "setup"),
-    ],
-)
-def test_a_category_installs_no_browser_tools(tmp_path, arguments, target):
-    make_clone(tmp_path, "absent", "true", "exit 7")
-    assert run_pytest(tmp_path, *arguments).returncode == 7
-    assert (tmp_path / "setups").read_text() == f"{target}\n"
-
-
-def test_a_named_quick_test_needs_the_second_transport(tmp_path):
-    make_clone(tmp_path, "pytest", "true", "exit 7")
-    project = tmp_path / "pyproject.toml"
-    project.write_text(project.read_text().replace("nghttp2 = []", 'nghttp2 = ["absent"]'))
-    assert run_pytest(tmp_path, "tests/test_quick.py").returncode == 7
-    assert (tmp_path / "setups").read_text() == "setup-quick\n"
 
 
 @pytest.mark.parametrize("has_pytest", [True, False])
