@@ -20,5 +20,4 @@ sealed_file.py        a file that only its passphrase opens
 sealed_archive.py     small files in one such file
 files.py              the file operations that snapshots need
 spare_files.py        the same when the process has used up its file descriptors
-memory_files.py       the same in memory, for `stopped.py` and for tests
 """

@@ -1,7 +1,7 @@
 """The few file operations that snapshots need, in one directory, and the meaning of their errors.
 
-`SystemFiles` is used in production. `memory_files.MemoryFiles` is for tests: a crash there loses
-all unsynced data. Both raise `OSError`, which `translate_os_error` maps.
+`SystemFiles` is used in production. Tests have `MemoryFiles`, where a crash loses all unsynced
+data. Both raise `OSError`, which `translate_os_error` maps.
 """
 
 import errno

@@ -27,7 +27,6 @@ from gaia_grpc.storage.directory import (
     read_identity,
 )
 from gaia_grpc.storage.files import SystemFiles
-from gaia_grpc.storage.memory_files import MemoryFiles
 from gaia_grpc.storage.snapshots import FileSnapshotStore
 from gaia_grpc.storage.sqlite_log import SqliteLog
 from gaia_grpc.storage.wal_check import Mark
@@ -67,7 +66,7 @@ def read_stopped(path: Path) -> Iterator[StoppedDirectory]:
             stack.callback(database.abandon)
             identity = read_identity(database, path)
             folder = path / SNAPSHOTS_NAME
-            files = SystemFiles(folder) if folder.is_dir() else MemoryFiles()
+            files = SystemFiles(folder if folder.is_dir() else copy)  # the copy has no snapshots
             snapshots = FileSnapshotStore(files, read_only=True)
             restored = SqliteLog(database, mark, snapshots).load()
         except StorageError as error:

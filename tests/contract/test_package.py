@@ -55,10 +55,7 @@ def test_the_wheel_has_what_servers_need_and_nothing_of_the_workshop(wheel: ZipF
     files = [path for path in (ROOT / "deploy").rglob("*") if path.is_file()]
     assert len(deployed) == len(files) > 10
     assert not [name for name in names if name.startswith(("tests/", "gaia_grpc/evaluation"))]
-    # `stopped.py` needs this fake; the others are in tests/support.
-    assert [name for name in names if re.search("(storage|transport)/memory", name)] == [
-        "gaia_grpc/storage/memory_files.py"
-    ]
+    assert not [name for name in names if re.search("(storage|transport)/memory", name)]
 
 
 def test_the_fixed_versions_fit_what_the_package_needs(wheel: ZipFile) -> None:

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from gaia_grpc.storage.memory_files import Draw, MemoryFiles
+from tests.support.memory_files import Draw, MemoryFiles
 from tests.support.patience import PATIENCE_S
 
 STRACE = shutil.which("strace")

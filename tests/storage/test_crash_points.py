@@ -15,9 +15,9 @@ import pytest
 from gaia_grpc.raft.types import Restored
 from gaia_grpc.storage.api import LogStorage, SnapshotStore
 from gaia_grpc.storage.directory import DataDirectory
-from gaia_grpc.storage.memory_files import Draw
 from tests.storage.recording import Operation, Replay, record, replayed, strace_works
 from tests.storage.scenario import N1, batch, content, entry, entry_id, meta, receive, steps
+from tests.support.memory_files import Draw
 from tests.support.memory_log import MemoryLog, MemorySnapshotStore
 from tests.support.quick_run import few
 

@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from gaia_grpc.storage.memory_files import MemoryFiles, os_error
+from tests.support.memory_files import MemoryFiles, os_error
 
 
 def content(files: MemoryFiles, name: str) -> bytes:

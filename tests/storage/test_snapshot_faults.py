@@ -22,7 +22,6 @@ from gaia_grpc.errors import (
 from gaia_grpc.raft.types import HardState, Index, Restored, Term
 from gaia_grpc.storage.directory import DATABASE_NAME, MARK_NAME, SNAPSHOTS_NAME, DataDirectory
 from gaia_grpc.storage.files import SystemFiles
-from gaia_grpc.storage.memory_files import Hook, os_error
 from gaia_grpc.storage.snapshot_file import BLOCK_BYTES, CRC_BYTES, pack_block
 from gaia_grpc.storage.snapshots import FileSnapshotStore
 from tests.storage import syncs
@@ -40,6 +39,7 @@ from tests.storage.scenario import (
     save,
     steps,
 )
+from tests.support.memory_files import Hook, os_error
 from tests.support.memory_log import MemoryLog, MemorySnapshotStore
 from tests.support.patience import PATIENCE_S
 from tests.support.quick_run import few

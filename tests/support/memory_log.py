@@ -26,8 +26,8 @@ from gaia_grpc.raft.types import (
     Term,
     WriteBatch,
 )
-from gaia_grpc.storage.memory_files import Draw, MemoryFiles
 from gaia_grpc.storage.snapshots import FileSnapshotStore, choose_snapshot
+from tests.support.memory_files import Draw, MemoryFiles
 
 SMALL_BLOCK_BYTES = 64
 """So small that the snapshots of a simulation have several blocks."""
