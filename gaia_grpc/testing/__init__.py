@@ -24,7 +24,7 @@ leaks.py        `NoLeaks`: fails if a test leaves something behind
 injured.py      `InjuredCluster`: a cluster with a network and disks that can fail
 network.py      cuts, delays and losses between peers and clients
 proxy.py        one TCP proxy of that network
-disk.py         disks that are slow, full or return errors
+disk.py         a small disk that can be filled
 _conformance/   `gaia conformance`: takes programs in any language through such faults
 
 jetstream_cluster.py  `JetStreamCluster`: a cluster whose log is on NATS JetStream

@@ -8,9 +8,9 @@ from pathlib import Path
 import grpc
 
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.testing.disk import SyncFault
 from tests.chaos.faults import Fault
 from tests.support.patience import PATIENCE_S
+from tests.support.real_disks import SyncFault
 
 
 class FlippedBytes:

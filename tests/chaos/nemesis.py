@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from gaia_grpc.testing.disk import small_disk_missing, strace_missing
 from tests.chaos.disk_faults import SYNC_FAULTS, Flip, FullDisk
 from tests.chaos.faults import (
     BACKGROUND_FAULTS,
@@ -17,6 +16,7 @@ from tests.chaos.faults import (
     Starve,
 )
 from tests.chaos.stream_faults import STREAM_FAULTS
+from tests.support.real_disks import small_disk_missing, strace_missing
 
 MAX_FAULTS = 200
 ALL_FAULTS: tuple[type[Fault], ...] = (

@@ -6,8 +6,9 @@ import pytest
 
 from gaia_grpc.cli.main import main
 from gaia_grpc.client import connect_blocking
-from gaia_grpc.testing.disk import SmallDisk, small_disk_missing
+from gaia_grpc.testing.disk import SmallDisk
 from tests.support.patience import PATIENCE_S
+from tests.support.real_disks import small_disk_missing
 
 
 def damage(cluster, name):

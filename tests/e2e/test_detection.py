@@ -19,15 +19,14 @@ from gaia_grpc.testing.traces import (
     HESITATIONS,
     TROUBLES,
     Sample,
-    answering,
     mixed_struggle,
     normal,
     shuffled,
-    typing,
 )
 from tests.e2e.support import report
 from tests.state.detector.test_app_model import GOLDEN
 from tests.state.detector.test_struggle_model import END_MS, answers
+from tests.support.ordinary_work import answering, typing
 from tests.support.patience import PATIENCE_S
 
 LONG = bool(os.environ.get("GAIA_LONG"))

@@ -13,9 +13,9 @@ from gaia_grpc.cli.main import main
 from gaia_grpc.cli.status_view import own_problem, who_writes
 from gaia_grpc.client import Client
 from gaia_grpc.errors import OutcomeUnknownError, ResourceExhaustedError, UnavailableError
-from gaia_grpc.testing.disk import small_disk_missing
 from gaia_grpc.testing.injured import InjuredCluster
 from tests.support.patience import PATIENCE_S
+from tests.support.real_disks import small_disk_missing
 
 pytestmark = pytest.mark.e2e
 

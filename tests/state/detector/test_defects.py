@@ -11,8 +11,9 @@ from itertools import permutations
 import pytest
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.testing.traces import TROUBLES, Sample, answering
+from gaia_grpc.testing.traces import TROUBLES, Sample
 from tests.state.metrics.lessons import Lesson
+from tests.support.ordinary_work import answering
 
 LOW, MEDIUM, HIGH, CRITICAL = (
     alert_pb2.SEVERITY_LOW,
