@@ -21,9 +21,7 @@ class Progress:
     tasks_planned: int
     phase: str = "starting"
     class_ms: int = 0
-    metrics_recorded: int = 0
     metrics_acknowledged: int = 0
-    tasks_enqueued: int = 0
     tasks_completed: int = 0
     leader: str = ""
     term: int = 0

@@ -210,7 +210,6 @@ class School:
             },
             plan=self.plan,
             clock=clock,
-            progress=self.progress,
             run_id=self.run_id,
             classroom_id=self.run_id,
             timeline_id=self._timeline_id,

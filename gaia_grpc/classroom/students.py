@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from gaia_grpc.classroom.lessons import APPS, ClassPlan, Measurement
-from gaia_grpc.classroom.observe import Progress
 from gaia_grpc.classroom.pace import ClassClock
 from gaia_grpc.client import Client, MetricsBuffer, MetricsCounters
 
@@ -22,7 +21,6 @@ class Desk:
     """The client of each student's apps."""
     plan: ClassPlan
     clock: ClassClock
-    progress: Progress
     run_id: str
     classroom_id: str
     timeline_id: str
@@ -78,7 +76,6 @@ async def attend(desk: Desk, student_id: str) -> None:
 async def _measure(desk: Desk, measurement: Measurement) -> None:
     buffer = desk.buffer(measurement.student_id, measurement.app_name)
     at_ms = desk.begin_ms + measurement.at_ms if desk.timeline_id else None
-    desk.progress.metrics_recorded += 1
     if measurement.metric_type != URGENT:
         buffer.record(measurement.metric_type, measurement.value, at_ms)
         return

@@ -31,7 +31,6 @@ async def test_a_right_answer_is_stored_before_a_burst_begins_however_fast_the_c
         clock=ClassClock(speed=1, length_ms=2, now_s=iter(range(100)).__next__),
         buffer=lambda *_: buffer,
         timeline_id="",
-        progress=SimpleNamespace(metrics_recorded=0),
         error_times={("ana", "math"): []},
         publish_seconds=[],
     )

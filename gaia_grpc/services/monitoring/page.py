@@ -16,7 +16,6 @@ from http import HTTPStatus
 from http.client import HTTPException, HTTPMessage, parse_headers
 from io import BytesIO
 
-import structlog
 from gaia.access.v1 import access_pb2
 from prometheus_client import ProcessCollector, generate_latest
 from prometheus_client.core import Metric
@@ -49,8 +48,6 @@ SAMPLES_AT_ONCE = 100
 MAX_HEAD_BYTES = 16 << 10
 TIMEOUT_S = 5.0
 """For each: the TLS handshake, the request, the answer."""
-
-log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.metrics")
 
 
 class MetricsPage:
