@@ -1,6 +1,5 @@
 """`gaia schools`: which cell serves which school."""
 
-from collections.abc import Awaitable, Callable
 from typing import Annotated
 
 import typer
@@ -11,15 +10,13 @@ from gaia.school.v1.school_pb2 import (
     School,
 )
 
-from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S, ask_all
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.ask import ask_all, with_client
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     CellsOption,
     ClusterOption,
     JsonOption,
     LimitOption,
-    run_async,
 )
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -73,7 +70,7 @@ def put(
     school: SchoolId, cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False
 ) -> None:
     """Make this cell serve a school."""
-    _print_change(_run(cluster, lambda client: client.schools.put(school)), json_output)
+    _print_change(with_client(cluster, lambda client: client.schools.put(school)), json_output)
 
 
 @app.command()
@@ -95,7 +92,7 @@ def close(
             await check_target(client, to)
         return await client.schools.close(school, to=to)
 
-    _print_change(_run(cluster, work), json_output)
+    _print_change(with_client(cluster, work), json_output)
 
 
 @app.command()
@@ -103,7 +100,7 @@ def find(
     school: SchoolId, cluster: ClusterOption = DEFAULT_CLUSTER, json_output: JsonOption = False
 ) -> None:
     """Show the cell of a school, and its addresses."""
-    cell = _run(cluster, lambda client: client.schools.find(school))
+    cell = with_client(cluster, lambda client: client.schools.find(school))
     if json_output:
         print_json(cell)
         return
@@ -139,19 +136,11 @@ def move(
             client, school, to, door, same_people=same_people, leave_unmarked=leave_unmarked
         )
 
-    count = _run(cluster, work)
+    count = with_client(cluster, work)
     if json_output:
         print_plain_json({"schoolId": school, "cellId": to, "classrooms": count})
     else:
         print(f"{school}: moved to {to}; classrooms: {count}")
-
-
-def _run[Result](cluster: str, work: Callable[[Client], Awaitable[Result]]) -> Result:
-    async def run() -> Result:
-        async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
-            return await work(client)
-
-    return run_async(run())
 
 
 def _print_change(answer: PutSchoolResponse | CloseSchoolResponse, json_output: bool) -> None:

@@ -2,7 +2,7 @@
 
 import re
 import sys
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict
 from functools import partial
@@ -24,10 +24,9 @@ from gaia.answer.v1.answer_pb2 import (
 )
 from google.protobuf.json_format import MessageToDict
 
-from gaia_grpc.cli.ask import DEFAULT_TIMEOUT_S, ask, ask_all
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.ask import ask, ask_all, with_client
 from gaia_grpc.cli.encoding_option import EncodingOption, offering_encoding
-from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
 from gaia_grpc.cli.output import (
     LOG_TIME,
     counted,
@@ -257,7 +256,9 @@ def open_set(
     json_output: JsonOption = False,
 ) -> None:
     """Let the students see a set and answer."""
-    changed = _run(cluster, lambda client: client.sets.set_state(classroom, set_id, SET_STATE_OPEN))
+    changed = with_client(
+        cluster, lambda client: client.sets.set_state(classroom, set_id, SET_STATE_OPEN)
+    )
     _print_set(changed, json_output)
 
 
@@ -269,7 +270,7 @@ def close_set(
     json_output: JsonOption = False,
 ) -> None:
     """Stop accepting answers to a set. Existing answers are kept."""
-    changed = _run(cluster, lambda client: client.sets.set_state(classroom, set_id, CLOSED))
+    changed = with_client(cluster, lambda client: client.sets.set_state(classroom, set_id, CLOSED))
     _print_set(changed, json_output)
 
 
@@ -291,7 +292,7 @@ def show_results(
             }
         return table, results, names
 
-    table, results, names = _run(cluster, read)
+    table, results, names = with_client(cluster, read)
     if not (results or names):
         print_note(
             f"the classroom {classroom!r} has no students and no scores; "
@@ -317,7 +318,7 @@ def copy_set(
     json_output: JsonOption = False,
 ) -> None:
     """Make a draft with the same questions, and without answers."""
-    made = _run(cluster, lambda client: client.sets.copy(classroom, set_id, to or classroom))
+    made = with_client(cluster, lambda client: client.sets.copy(classroom, set_id, to or classroom))
     _print_set(made, json_output)
 
 
@@ -343,14 +344,6 @@ def delete_set(
 def _get(cluster: str, classroom: str, set_id: str) -> GetSetResponse:
     request = answer_pb2.GetSetRequest(classroom_id=classroom, set_id=set_id)
     return ask(cluster, lambda peer: peer.answers.GetSet, request)
-
-
-def _run[Value](cluster: str, work: Callable[[Client], Awaitable[Value]]) -> Value:
-    async def run() -> Value:
-        async with connect(cluster, timeout=DEFAULT_TIMEOUT_S) as client:
-            return await work(client)
-
-    return run_async(run())
 
 
 def _state(found: QuestionSet) -> str:

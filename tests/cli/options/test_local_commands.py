@@ -211,7 +211,8 @@ CASES = [
          within("request", title="ti", classroom_id="cl")
          | {"$GAIA_CREDENTIALS": "operator.json", "$school": "sc"}, cluster=CLUSTER),
     case(f"schools move sc --to ce --cluster {CLUSTER} --credentials operator.json",
-         "cli.schools.commands._run", {"$GAIA_CREDENTIALS": "operator.json"}, cluster=CLUSTER),
+         "cli.schools.commands.with_client", {"$GAIA_CREDENTIALS": "operator.json"},
+         cluster=CLUSTER),
     case(f"peers invite --cluster {CLUSTER} --credentials operator.json", "cli.peers._find_leader",
          {"$GAIA_CREDENTIALS": "operator.json"}, cluster=CLUSTER),
 ]
