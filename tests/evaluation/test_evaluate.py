@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
+pytest.importorskip("sklearn", reason="run `make evaluation-tools`")
 
 from tests.evaluation.made_up import STUDENTS, write_logs, write_table
 from tests.support.pages import ROOT

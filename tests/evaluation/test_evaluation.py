@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
-pytest.importorskip("matplotlib", reason="the extra `evaluate` is not installed")
+pytest.importorskip("sklearn", reason="run `make evaluation-tools`")
+pytest.importorskip("matplotlib", reason="run `make evaluation-tools`")
 
 import numpy as np
 

@@ -6,7 +6,7 @@ import time
 import pytest
 from gaia.metrics.v1 import metrics_pb2
 
-pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
+pytest.importorskip("sklearn", reason="run `make evaluation-tools`")
 
 from gaia_grpc.client import connect_blocking
 from tests.evaluation.made_up import BEGIN_MS, lesson

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
+pytest.importorskip("sklearn", reason="run `make evaluation-tools`")
 
 from gaia_grpc.grading.embedded import EmbeddedGrader, Weights, fitted_weights
 from gaia_grpc.grading.marks import Question

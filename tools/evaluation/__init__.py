@@ -19,7 +19,7 @@
     report.py           tables and plots of the report
     grader.py           `make fit-grader`: the weights of the embedded grader
 
-Needs the extra `evaluate` (numpy, scipy, scikit-learn, matplotlib); `make evaluate` also needs data
+Needs the group `evaluate` (numpy, scipy, scikit-learn, matplotlib); `make evaluate` also needs data
 that is never shipped. `gaia_grpc.state` computes inputs, confidences and severities, as on the
 peers.
 """

@@ -31,7 +31,7 @@ def main() -> int:
         try:
             from tools.evaluation import grader, judge, school
         except ModuleNotFoundError as error:
-            print(f"error: {error}; install the extra `evaluate`", file=sys.stderr)
+            print(f"error: {error}; run `make evaluation-tools`", file=sys.stderr)
             return NO_DATA
         if chosen.command == "fit":
             return school.run(chosen.cluster, replace=chosen.replace)
