@@ -10,6 +10,7 @@ from tests.support.pages import ROOT
 PAGE = ROOT / "docs" / "architecture.md"
 PATH = re.compile(r"`((?:[\w-]+/)*(?:[\w.-]+\.(?:py|proto|ts|txt|toml)|[\w-]+/))`")
 PACKAGE = ROOT / "gaia_grpc"
+SOURCES = sorted([*PACKAGE.rglob("*.py"), *(ROOT / "tools").rglob("*.py")])
 BASES = {
     "docs/architecture.md": ("gaia_grpc", "gaia_grpc/common"),
     "docs/extending.md": ("gaia_grpc",),
@@ -21,8 +22,9 @@ NOT_IN_A_CLONE = {"answers/", "htmlcov/"}
 EXAMPLE_NAME = re.compile("label|get_?task_?state", re.I)
 FILE = re.compile(r"\b\w+\.py\b")
 DOCSTRINGS = {
-    path.parent.relative_to(PACKAGE).as_posix(): ast.get_docstring(ast.parse(path.read_bytes()))
-    for path in sorted(PACKAGE.rglob("__init__.py"))
+    path.parent.relative_to(ROOT).as_posix(): ast.get_docstring(ast.parse(path.read_bytes()))
+    for path in SOURCES
+    if path.name == "__init__.py"
 }
 MAPS = {
     folder: text
@@ -69,10 +71,10 @@ def test_code_map_has_every_folder() -> None:
 @pytest.mark.parametrize("folder", MAPS)
 def test_a_folders_map_lists_its_files_and_no_others(folder):
     text = MAPS[folder]
-    here = {path.stem for path in (PACKAGE / folder).glob("*.py")}
+    here = {path.stem for path in (ROOT / folder).glob("*.py")}
     assert here - {"__init__", "__main__", *re.findall(r"\w+", text)} == set()
     assert set(re.findall(r"^ *(\w+)\.py", text, re.M)) - here == set()
-    below = {path.parent.name for path in (PACKAGE / folder).glob("*/__init__.py")}
+    below = {path.parent.name for path in (ROOT / folder).glob("*/__init__.py")}
     assert below - set(re.findall(r"(\w+)/", text)) == set()
-    anywhere = {path.name for path in PACKAGE.rglob("*.py")}
+    anywhere = {path.name for path in SOURCES}
     assert set(FILE.findall(text)) - anywhere == set()

@@ -13,7 +13,6 @@ def test_each_lazily_imported_name_exists():
     imports = [
         node
         for path in ROOT.glob("gaia_grpc/**/*.py")
-        if "evaluation" not in path.parts  # which needs an extra that `make setup` lacks
         if "\nlazy " in (text := path.read_text(encoding="utf-8"))
         for node in ast.parse(text).body
         if isinstance(node, ast.ImportFrom) and node.is_lazy

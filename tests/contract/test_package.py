@@ -54,7 +54,7 @@ def test_the_wheel_has_what_servers_need_and_nothing_of_the_workshop(wheel: ZipF
     deployed = {name for name in names if name.startswith(f"{shared}share/gaia/")}
     files = [path for path in (ROOT / "deploy").rglob("*") if path.is_file()]
     assert len(deployed) == len(files) > 10
-    assert not [name for name in names if name.startswith(("tests/", "gaia_grpc/evaluation"))]
+    assert not [name for name in names if re.search(r"^(tests|tools)/|bench|evaluation/", name)]
     assert not [name for name in names if re.search("(storage|transport)/memory", name)]
 
 

@@ -20,7 +20,7 @@ MANUAL = "\n".join(PAGES.values())
 PROGRAM = add_option(make_program())
 PATH = re.compile(r"(?<![\w./-])(?:gaia_grpc|tests|protos|docs)/[\w./*-]*")
 """A path from the project's folder, in text, code or a command."""
-NAMING_PAGES = ("gaia_grpc", "deploy", "protos", "js/src")
+NAMING_PAGES = ("gaia_grpc", "tools", "deploy", "protos", "js/src")
 TARGETS = re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.M)
 
 

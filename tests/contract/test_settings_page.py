@@ -43,7 +43,8 @@ def test_each_key_of_a_peer_has_a_row():
 
 
 def test_each_variable_that_the_code_names_has_a_row():
-    sources = (path.read_text(encoding="utf-8") for path in (ROOT / "gaia_grpc").rglob("*.py"))
+    paths = [*(ROOT / "gaia_grpc").rglob("*.py"), *(ROOT / "tools").rglob("*.py")]
+    sources = (path.read_text(encoding="utf-8") for path in paths)
     named = {name for text in sources for name in re.findall(r"\bGAIA_[A-Z_]*[A-Z]\b", text)}
     assert named - set(re.findall(r"\| `(GAIA_\w+)` \|", PAGE)) == NO_SETTINGS
 

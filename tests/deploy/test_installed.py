@@ -3,6 +3,7 @@
 Each test fills a virtual environment from PyPI.
 """
 
+import json
 import os
 import re
 import shlex
@@ -101,6 +102,11 @@ def check_web_demo(installed):
                 assert http.get(path).status_code == 200, path
 
 
+def check_demo(installed):
+    small_class = ("--students", "2", "--minutes", "1", "--speed", "600")
+    assert json.loads(installed.gaia("demo", *small_class, "--json"))["reconciled"]
+
+
 def check_up(installed):
     """Hands in an answer at the HTTP door, which the grader marks."""
     port = free_base_port()
@@ -155,7 +161,10 @@ def test_the_demos_and_a_local_cluster_work_outside_the_checkout(installed, whee
         installed.run(uv, "pip", "uninstall", "--python", installed.venv, "gaia-grpc")
     installed.pip("install", wanted)
     assert (installed.venv / "share/gaia/prometheus/gaia.rules.yml").exists()
+    has_tools = "from importlib.util import find_spec; print(find_spec('tools'))"
+    assert installed.python("-c", has_tools) == "None\n"
     check_web_demo(installed)
+    check_demo(installed)
     if (ROOT / ".git").exists():
         # Git gives the last commit. Debian 12's pip takes no such URL without a host.
         url = ROOT.as_uri().replace("file://", "git+file://localhost")
