@@ -201,6 +201,16 @@ def test_a_killed_peer_is_read_with_its_journal(directory: Path) -> None:
     assert files_of(directory / "n1") == before
 
 
+def test_a_stopped_peer_without_a_folder_of_snapshots_is_read(directory: Path) -> None:
+    path = directory / "n1"
+    opened = DataDirectory.open(path, N1)
+    opened.close()
+    (path / SNAPSHOTS_NAME).rmdir()
+    with read_stopped(path) as stopped:
+        assert (stopped.restored.snapshot, stopped.restored.entries) == (None, ())
+    assert not (path / SNAPSHOTS_NAME).exists()
+
+
 def test_a_damaged_stopped_peer_is_refused_by_its_own_name(directory: Path) -> None:
     fill(directory / "n1")
     (file,) = (directory / "n1" / SNAPSHOTS_NAME).iterdir()
