@@ -15,6 +15,7 @@ from gaia_grpc.errors import (
     TaskFailedError,
     TaskNotDoneError,
 )
+from gaia_grpc.state.tasks.encoding import MAX_LISTED_CHILDREN
 from tests.services.test_dialogs import chats, inbox, no_reply, tutor, until  # noqa: F401
 from tests.services.test_typed_tasks import rig  # noqa: F401 - a fixture
 from tests.services.test_typed_waits import DAY_S, blocked
@@ -187,7 +188,7 @@ async def test_a_turn_lists_only_the_next_messages_of_a_backlog(chats, monkeypat
             sizes.append(len(response.tasks))
         return response
 
-    sizes, texts = [], [f"m{number}" for number in range(NEXT_MESSAGES + 6)]
+    sizes, texts = [], [f"m{number}" for number in range(MAX_LISTED_CHILDREN + 6)]
     handle = await chats.chat.ensure("ana", [])
     for text in texts:
         await put(chats, handle, text)

@@ -282,7 +282,7 @@ async def test_reflection_describes_a_method_with_comments_and_json_names(
     names = {message.name: message for message in tasks.message_type}
     assert names["Task"].field[0].json_name == "taskId"
     comments = [location.leading_comments for location in tasks.source_code_info.location]
-    assert " GetTask reads one task.\n" in comments
+    assert " GetTask reads one task. With `wait`, it waits for the task's end.\n" in comments
 
 
 # --- life --------------------------------------------------------------------------------------

@@ -8,6 +8,7 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.app import Dialog, sleep, step
 from gaia_grpc.client._typed.waits import _children
 from gaia_grpc.errors import ResourceExhaustedError, TaskFailedError
+from gaia_grpc.state.base.commands import QUICK_FLOWS_LEVEL
 from tests.services.test_typed_tasks import rig as rig  # a fixture
 from tests.services.test_typed_waits import DAY_S, blocked
 from tests.support.served_peer import TIMEOUT_S, eventually
@@ -123,7 +124,10 @@ async def test_a_flow_whose_last_child_has_no_room_waits_without_failing(rig, mo
         assert await handle.result(timeout=TIMEOUT_S) == [2, 4]
 
 
-async def test_a_flow_whose_last_child_is_invalid_fails_for_good(rig):
+@pytest.mark.parametrize("level", [QUICK_FLOWS_LEVEL - 1, QUICK_FLOWS_LEVEL])
+async def test_a_flow_whose_last_child_is_invalid_fails_for_good(rig, level):
+    """During an upgrade, new workers meet a cluster that ignores `awaited_key`."""
+    rig.node.machine._context.feature_level = level
     part = rig.app.remote("part", None, None)
 
     @rig.app.flow("flow")

@@ -11,7 +11,7 @@ from gaia.task.v1 import task_pb2
 from google.protobuf.duration_pb2 import Duration
 
 from gaia_grpc.errors import UnavailableError
-from gaia_grpc.node.api import ReadConsistency
+from gaia_grpc.node.api import ReadConsistency, RoleName
 from gaia_grpc.services import waits
 from gaia_grpc.services.port.deadlines import milliseconds
 from gaia_grpc.services.task_specs import content_digest, task_spec
@@ -263,7 +263,8 @@ async def test_a_waiting_claim_is_granted_by_the_enqueue(peer: ServedPeer) -> No
     enqueued = await enqueue(peer, payload=b"late")
     (task,) = (await waiting).tasks
     assert (task.task_id, task.payload) == (enqueued.task.task_id, b"late")
-    assert peer.node.commands[-1].HasField("accept_claim_waits")
+    is_accepted = peer.node.commands[-1].HasField("accept_claim_waits")
+    assert is_accepted == (peer.node.status().role is not RoleName.LEADER)
 
 
 async def test_a_wait_that_a_stopped_peer_left_behind_holds_no_task(peer: ServedPeer) -> None:

@@ -31,7 +31,14 @@ SET_BY_QUERIES = {
     "unread_messages",
 }
 """Only protobuf writes these. Any other field of `Task` must be in `random_task`."""
-ONLY_GRANTED = {"payload", "checkpoint", "headers", "kept_output_bytes", "max_output_bytes"}
+ONLY_GRANTED = {
+    "payload",
+    "checkpoint",
+    "headers",
+    "kept_output_bytes",
+    "max_output_bytes",
+    "checks_awaited_key",
+}
 EDGES = (1, 127, 128, 2_047, 2_048, 16_383, 16_384)
 
 
@@ -82,6 +89,7 @@ def random_task(store, draw, number):
         "parent_task_id": task_id_of(task.parent) if task.parent else "",
         "progress": task.progress_micro / 1e6,
         "max_output_bytes": 8_192,
+        "checks_awaited_key": True,
         "waited_retries": task.rare.waited_retries,
         "round": task.rare.round,
         "student_id": task.rare.student_id,

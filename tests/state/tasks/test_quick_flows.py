@@ -137,6 +137,7 @@ def test_the_level_before_has_none_of_these_rules():
     woken(log, [b"a"])
     claim = claim_flows(log)
     assert not claim.children
+    assert not claim.tasks[0].checks_awaited_key
     log.do(release_task=log.held(claim.tasks[0], wait_for_children=True, awaited_key="none"))
     leading = {"ingress_id": 7, "leading_index": log.machine.applied_index}
     waiter_id = log.wait(log.session_id, task_types=["grade"], **leading)

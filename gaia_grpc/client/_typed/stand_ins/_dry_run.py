@@ -24,7 +24,7 @@ class DryClaim(LocalClaim):
 class DryChildren(Children):
     """The children stay as they were read. So a new one never ends, and neither does a new step."""
 
-    is_dry, has_worker, may_omit_messages = True, False, False
+    is_dry, may_omit_messages = True, False
     is_check = True
     """False in `Task.replay`, which also goes beyond the last outcome that a worker has seen."""
 
