@@ -2,14 +2,12 @@
 
     table.py             commands of claimed and existing tasks: extend, complete, fail, cancel, ...
     enqueue.py           adds tasks; planned.py holds each until all are checked
-    signal_waits.py      finds the open waits for a signal
     ensuring.py          finds the flow of a key, which `ensure` keeps or replaces
     accounts.py          moves a task to the account that `ensure` has named
     claims.py            ClaimTasks: takes tasks at once, or waits
     assignment.py        which session gets which task
     pending_index.py     the order of pending tasks, with age.py (priority by age)
     lines.py             tasks with a fair key, of which only the first is in that order
-    resuming.py          where a flow enters that order after a wait, a map or a round
     metering.py          books each attempt: to its task, its session's limit and its account
     waits.py             the order of waiting claims
     endings.py           after a claim: retry, COMPLETED, FAILED; deadlines
@@ -22,16 +20,8 @@
     output.py            the output that an attempt writes and callers read
     stored_output.py     changes that output
     dependencies.py      tasks that wait for others; causes.py has their errors
-    children.py          the children of each task
-    child_outcomes.py    which failed children a flow has used, and which are requeued with it
-    signals.py           sleeps and signals: children that the cluster completes
-    mailboxes.py         finds the signals that are messages, and counts the unread ones
-    dialogs.py           messages whose senders wait for a reply; replies.py finds the replies
-    flow_state.py        reads the flow of a key, and whether it has seen its replies
-    rounds.py            a task continues as new: what it carries into its next round
-    earlier_output.py    the output of its ended rounds, and when that goes
+    flows/               children, waits, signals, mailboxes, dialogs, rounds and holds
     waiting_results.py   results that wait at their worker until the queue has room
-    holds.py             tasks that no worker's code fits
     encoding.py          tasks and results as bytes; views.py adds what queries ask for
     store.py             every move of a task between its states; counts.py counts them
     type_totals.py       the counters and times of each type, for monitoring

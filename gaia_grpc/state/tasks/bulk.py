@@ -31,10 +31,10 @@ from gaia_grpc.state.base.commands import (
     UNDO_LEVEL,
 )
 from gaia_grpc.state.base.context import Context
-from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import TaskEndings
 from gaia_grpc.state.tasks.filters import check_ages, filter_test
+from gaia_grpc.state.tasks.flows.child_outcomes import ChildOutcomes
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
     CANCELLED,

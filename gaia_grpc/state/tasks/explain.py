@@ -18,8 +18,8 @@ from gaia_grpc.state.base.timestamps import timestamp
 from gaia_grpc.state.sessions.record import HEALTHY, Session
 from gaia_grpc.state.sessions.score import NONE, affinity_score
 from gaia_grpc.state.sessions.table import SessionTable, explain
-from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes, is_requeueing
-from gaia_grpc.state.tasks.holds import hold_reason_of
+from gaia_grpc.state.tasks.flows.child_outcomes import ChildOutcomes, is_requeueing
+from gaia_grpc.state.tasks.flows.holds import hold_reason_of
 from gaia_grpc.state.tasks.lines import line_share
 from gaia_grpc.state.tasks.record import (
     BLOCKED,

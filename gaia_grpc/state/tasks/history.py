@@ -6,8 +6,8 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.snapshot import FrozenInOrder
-from gaia_grpc.state.tasks.children import Children
 from gaia_grpc.state.tasks.counts import TaskCounts
+from gaia_grpc.state.tasks.flows.children import Children
 from gaia_grpc.state.tasks.memory import (
     CUT_ERROR_CHARACTERS,
     CUT_HISTORY_EVENTS,

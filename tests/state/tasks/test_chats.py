@@ -21,8 +21,8 @@ from gaia_grpc.common.task_parts import MAX_HEADERS
 from gaia_grpc.state.base.commands import CHATS_LEVEL, FEATURE_LEVEL
 from gaia_grpc.state.tasks import forgetting
 from gaia_grpc.state.tasks.accounts import Accounts
+from gaia_grpc.state.tasks.flows.replies import Replies
 from gaia_grpc.state.tasks.metering import Metering
-from gaia_grpc.state.tasks.replies import Replies
 from gaia_grpc.state.tasks.store import TaskStore
 from tests.state.access.school import School
 from tests.state.base.test_frozen import check_unchanged_by

@@ -5,8 +5,8 @@ import pytest
 from gaia_grpc.common.task_parts import MAX_CHILDREN
 from gaia_grpc.state.tasks import dependencies
 from gaia_grpc.state.tasks.bulk import MAX_CHANGED
-from gaia_grpc.state.tasks.children import MAX_DEPTH
 from gaia_grpc.state.tasks.dependencies import CHILDREN_PER_ENTRY
+from gaia_grpc.state.tasks.flows.children import MAX_DEPTH
 from tests.state.access.school import with_class
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk, specs, sums

@@ -16,11 +16,11 @@ from collections import Counter
 
 import pytest
 
-from gaia_grpc.state.tasks.dialogs import TaskDialogs
-from gaia_grpc.state.tasks.flow_state import FlowStates
+from gaia_grpc.state.tasks.flows.dialogs import TaskDialogs
+from gaia_grpc.state.tasks.flows.flow_state import FlowStates
+from gaia_grpc.state.tasks.flows.replies import Replies
+from gaia_grpc.state.tasks.flows.signals import TaskSignals
 from gaia_grpc.state.tasks.record import Task
-from gaia_grpc.state.tasks.replies import Replies
-from gaia_grpc.state.tasks.signals import TaskSignals
 from tests.state.tasks.checked_log import BrokenPromiseError
 from tests.state.tasks.dialog_history import MAILBOX, REPLY_KEY, DialogHistory, DialogLog
 from tests.state.tasks.test_signals import DAY_MS, HOUR_MS

@@ -19,7 +19,8 @@ from gaia_grpc.common.task_parts import ROUND_MS
 from gaia_grpc.state.base.commands import LONG_LIFE_LEVEL
 from gaia_grpc.state.base.sweep import STEP_MS
 from gaia_grpc.state.base.work import ENTRY_US
-from gaia_grpc.state.tasks import earlier_output, memory
+from gaia_grpc.state.tasks import memory
+from gaia_grpc.state.tasks.flows import earlier_output
 from gaia_grpc.state.tasks.record import task_number_of
 from tests.state.alerts.answering import change_setting
 from tests.state.base.test_frozen import check_unchanged_by

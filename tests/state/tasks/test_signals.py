@@ -5,9 +5,9 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.task_parts import MAX_SIGNAL_BYTES, WAIT_TYPE, wait_key
 from gaia_grpc.state.tasks import dependencies, explain
+from gaia_grpc.state.tasks.flows.signals import WOKEN
 from gaia_grpc.state.tasks.memory import DROPS_PER_FINISH
 from gaia_grpc.state.tasks.record import EARLY_SIGNAL, state_name
-from gaia_grpc.state.tasks.signals import WOKEN
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk
 from tests.state.tasks.small_queue import fill

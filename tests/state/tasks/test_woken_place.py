@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from gaia_grpc.state.base.commands import CONVERSATION_LEVEL, FEATURE_LEVEL, LONG_FLOWS_LEVEL
-from gaia_grpc.state.tasks import children, rounds
+from gaia_grpc.state.tasks.flows import children, rounds
 from tests.state.snapshot_checks import check_frozen, check_restored, rest_of, whole
 from tests.state.tasks.queue_model.jobs import INTERVAL_MS, TICK_MS
 from tests.state.tasks.queue_model.mix import Mix

@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterable
 from gaia_grpc.state.base import topics
 from gaia_grpc.state.base.commands import CHATS_LEVEL
 from gaia_grpc.state.base.context import Context
+from gaia_grpc.state.tasks.flows.mailboxes import Mailboxes
 from gaia_grpc.state.tasks.lookup import TaskLookup
-from gaia_grpc.state.tasks.mailboxes import Mailboxes
 from gaia_grpc.state.tasks.record import REPLACED, Task
 
 

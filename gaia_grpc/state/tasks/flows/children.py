@@ -21,10 +21,10 @@ from gaia_grpc.state.base.commands import (
 )
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.limits.usage import MOST_IN_A_SUM
-from gaia_grpc.state.tasks.mailboxes import Mailboxes
+from gaia_grpc.state.tasks.flows.mailboxes import Mailboxes
+from gaia_grpc.state.tasks.flows.signal_waits import SignalWaits
 from gaia_grpc.state.tasks.record import BLOCKED, CLAIMED, COMPLETED, OPEN_STATES, Task
 from gaia_grpc.state.tasks.removable import Removable
-from gaia_grpc.state.tasks.signal_waits import SignalWaits
 
 MAX_DEPTH: Final = 16
 """Ends a flow that starts itself without end."""

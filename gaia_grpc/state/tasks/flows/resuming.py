@@ -27,7 +27,7 @@ from gaia_grpc.state.base.commands import (
 )
 from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.tasks.age import AgeClock
-from gaia_grpc.state.tasks.children import REPEATED_SLEEP_ENDED, ROUND_ENDED, Children
+from gaia_grpc.state.tasks.flows.children import REPEATED_SLEEP_ENDED, ROUND_ENDED, Children
 from gaia_grpc.state.tasks.lines import line_share
 from gaia_grpc.state.tasks.pending_index import PendingIndex, last_place, place_of
 from gaia_grpc.state.tasks.record import BLOCKED, PENDING, Task

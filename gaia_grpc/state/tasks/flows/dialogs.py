@@ -32,9 +32,9 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.base.refusal import Refused, refused
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.ensuring import has_wrong_payload
+from gaia_grpc.state.tasks.flows.replies import value_digest
+from gaia_grpc.state.tasks.flows.signals import TaskSignals, other_value, sent_result
 from gaia_grpc.state.tasks.record import FAILED, OPEN_STATES, Task, state_name
-from gaia_grpc.state.tasks.replies import value_digest
-from gaia_grpc.state.tasks.signals import TaskSignals, other_value, sent_result
 from gaia_grpc.state.tasks.store import TaskStore
 
 type Link = tuple[Task, task_pb2.ReplyTo]

@@ -19,8 +19,8 @@ from gaia_grpc.state.base.context import Context
 from gaia_grpc.state.limits.usage import checked
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import RELEASED, TaskEndings
+from gaia_grpc.state.tasks.flows.signals import MESSAGES_PER_US
 from gaia_grpc.state.tasks.record import CLAIMED, Task
-from gaia_grpc.state.tasks.signals import MESSAGES_PER_US
 from gaia_grpc.state.tasks.store import TaskStore
 
 
