@@ -13,8 +13,8 @@ import grpc
 import pytest
 
 from gaia_grpc.common.rate import Rate
+from gaia_grpc.services.overload.arrivals import Arrivals
 from gaia_grpc.services.port import accepting
-from gaia_grpc.services.port.arrivals import Arrivals
 from tests.support.freezing import freeze, leaving_no_garbage
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import eventually

@@ -8,8 +8,8 @@ import pytest
 import structlog
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.services.port import arrivals, backlog
-from gaia_grpc.services.port.backlog import ENQUEUE_TASK, PUBLISH_METRICS
+from gaia_grpc.services.overload import arrivals, backlog
+from gaia_grpc.services.overload.backlog import ENQUEUE_TASK, PUBLISH_METRICS
 
 READ = "/gaia.task.v1.TaskService/GetTask"
 

@@ -15,7 +15,7 @@ from gaia_grpc.errors import UnavailableError
 from gaia_grpc.node.api import Applied
 from gaia_grpc.services.batches.plain import PlainCalls
 from gaia_grpc.services.client_port import ClientPort
-from gaia_grpc.services.port.arrivals import Arrivals
+from gaia_grpc.services.overload.arrivals import Arrivals
 from tests.services.test_access import BATCH
 from tests.support.local_cluster import LocalCluster, running
 from tests.support.secure_peer import as_, serve_school

@@ -17,9 +17,9 @@ from grpc_health.v1 import health_pb2
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.http2.choice import NGHTTP2
 from gaia_grpc.node.api import Applied
-from gaia_grpc.services.batches import held, service
+from gaia_grpc.services.batches import service
 from gaia_grpc.services.open_call import SHED
-from gaia_grpc.services.port import arrivals, backlog
+from gaia_grpc.services.overload import arrivals, backlog, held
 from tests.services.test_access import BATCH
 from tests.support.fake_node import FakeNode
 from tests.support.freezing import freeze, leaving_no_garbage

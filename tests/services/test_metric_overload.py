@@ -12,14 +12,14 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc import errors
 from gaia_grpc.config import LimitsConfig
-from gaia_grpc.services.metrics.gate import (
+from gaia_grpc.services.metrics.publishing import MAX_COMMANDS_IN_LOG, MAX_PARTS_PER_COMMAND
+from gaia_grpc.services.metrics.refused_batches import FULL_RETRY_MS
+from gaia_grpc.services.metrics.time_slices import STEPS_IN_A_ROUND, TimeSlices
+from gaia_grpc.services.overload.gate import (
     LONGEST_RETRY_MS,
     UNKNOWN_RETRY_MS,
     MetricGate,
 )
-from gaia_grpc.services.metrics.publishing import MAX_COMMANDS_IN_LOG, MAX_PARTS_PER_COMMAND
-from gaia_grpc.services.metrics.refused_batches import FULL_RETRY_MS
-from gaia_grpc.services.metrics.time_slices import STEPS_IN_A_ROUND, TimeSlices
 from gaia_grpc.state.detector.channels import PLACES_OF
 from gaia_grpc.state.windows.packing import decode_column, pack_batch
 from gaia_grpc.state.windows.sampling import SAMPLED_TYPES

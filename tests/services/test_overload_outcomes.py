@@ -22,11 +22,11 @@ from gaia_grpc.services.batches.merging import (
     SmallCall,
     in_groups,
 )
-from gaia_grpc.services.batches.shedding import PUBLISH_METRICS
-from gaia_grpc.services.metrics.gate import MetricGate
-from gaia_grpc.services.metrics.overload import ENDS_AFTER_S, Overload
-from gaia_grpc.services.metrics.pace import Pace
 from gaia_grpc.services.metrics.publishing import MAX_WINDOW_BATCHES
+from gaia_grpc.services.overload.gate import MetricGate
+from gaia_grpc.services.overload.metrics import ENDS_AFTER_S, Overload
+from gaia_grpc.services.overload.pace import Pace
+from gaia_grpc.services.overload.shedding import PUBLISH_METRICS
 from gaia_grpc.services.port.error_table import CallFailed
 from gaia_grpc.services.settings_cache import SettingsCache
 from gaia_grpc.state.base.work import Work

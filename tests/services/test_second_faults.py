@@ -20,8 +20,8 @@ from gaia_grpc.services.access import certificates, guard
 from gaia_grpc.services.access.audit import AuditLog
 from gaia_grpc.services.access.audit_room import AuditRoom
 from gaia_grpc.services.last_backup import FILE_NAME, LastBackup
-from gaia_grpc.services.metrics.gate import LONGEST_RETRY_MS, MetricGate
-from gaia_grpc.services.metrics.overload import Overload
+from gaia_grpc.services.overload.gate import LONGEST_RETRY_MS, MetricGate
+from gaia_grpc.services.overload.metrics import Overload
 from gaia_grpc.services.port import binding
 from gaia_grpc.services.port.drain import Drain
 from gaia_grpc.services.port.metadata import find_text, is_sampled

@@ -19,8 +19,8 @@ from grpc_health.v1 import health_pb2
 from gaia_grpc.common.credentials import HEADER, Credentials, read_credentials
 from gaia_grpc.http2.choice import GRPCIO, open_channel
 from gaia_grpc.http2.tls import ClientTls
-from gaia_grpc.services.port.arrivals import VITAL
-from gaia_grpc.services.port.backlog import ENQUEUE_TASK, PUBLISH_METRICS
+from gaia_grpc.services.overload.arrivals import VITAL
+from gaia_grpc.services.overload.backlog import ENQUEUE_TASK, PUBLISH_METRICS
 from tools.benchmarks.bed import HANG_TIMEOUT_S, Bed
 from tools.benchmarks.devices import APPS, WORK, admit_apps, class_of
 from tools.benchmarks.figures import Figure, cpu_seconds, quantile, resident_bytes

@@ -9,7 +9,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.common.expiries import Expiries
 from gaia_grpc.services.ingress import CLIENT_KEY
-from gaia_grpc.services.metrics.gate import MetricGate
+from gaia_grpc.services.overload.gate import MetricGate
 from gaia_grpc.services.port.deadlines import Context
 from gaia_grpc.services.port.metadata import find_text
 

@@ -11,7 +11,7 @@ from gaia_grpc.node.api import LogTimes, NodeStatus, ReadConsistency, Replicated
 from gaia_grpc.services.access.audit import AuditLog
 from gaia_grpc.services.ingress import read
 from gaia_grpc.services.last_backup import LastBackup
-from gaia_grpc.services.metrics.gate import MetricGate
+from gaia_grpc.services.overload.gate import MetricGate
 from gaia_grpc.services.port.calls import Calls
 
 TIMEOUT_S = 1.0

@@ -13,7 +13,7 @@ from gaia_grpc.client._failover import _stream
 from gaia_grpc.client.buffer import MetricsBuffer
 from gaia_grpc.services.metrics import publishing
 from gaia_grpc.services.metrics import waiting as waits
-from gaia_grpc.services.metrics.pace import Pace
+from gaia_grpc.services.overload.pace import Pace
 from tests.support.patience import PATIENCE_S
 from tests.support.served_peer import ServedPeer, eventually, serve_peer
 from tests.support.streamed_calls import exchange, raw_stream, streaming

@@ -10,7 +10,7 @@ import pytest
 from gaia_grpc.common.cpu_time import SCHEDULER_TIMES, wanted_cpu_s
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import ConfigError
-from gaia_grpc.services.metrics.pace import Pace
+from gaia_grpc.services.overload.pace import Pace
 
 MAX_DELAY_S = LimitsConfig().max_metric_delay_ms / 1000
 

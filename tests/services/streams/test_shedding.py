@@ -11,11 +11,11 @@ from gaia_grpc.client import buffer
 from gaia_grpc.raft.effects import RoleName
 from gaia_grpc.services.access.guard import Guard
 from gaia_grpc.services.batches.merging import Merger
-from gaia_grpc.services.batches.shedding import PUBLISH_METRICS
 from gaia_grpc.services.batches.single import SHED_RESULT
 from gaia_grpc.services.metrics import publishing
-from gaia_grpc.services.metrics.gate import DrainRate
-from gaia_grpc.services.metrics.overload import ENDS_AFTER_S, Overload
+from gaia_grpc.services.overload.gate import DrainRate
+from gaia_grpc.services.overload.metrics import ENDS_AFTER_S, Overload
+from gaia_grpc.services.overload.shedding import PUBLISH_METRICS
 from tests.services.streams import test_devices
 from tests.services.streams.test_devices import (
     LONG_S,

@@ -36,7 +36,7 @@ import structlog
 
 from gaia_grpc.errors import OverloadedError
 from gaia_grpc.http2.types import Arrival
-from gaia_grpc.services.port.backlog import NEW_WORK, PUBLISH_METRICS, Backlog
+from gaia_grpc.services.overload.backlog import NEW_WORK, PUBLISH_METRICS, Backlog
 from gaia_grpc.services.port.error_table import error_trailers, row_of, to_wire
 
 VITAL = (

@@ -6,7 +6,7 @@ from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Hashable, Mapping
 from typing import Any
 
-from gaia_grpc.services.metrics.overload import LONG_WAIT_S, MIN_LOAD
+from gaia_grpc.services.overload.metrics import LONG_WAIT_S, MIN_LOAD
 
 ENQUEUE_TASK = "/gaia.task.v1.TaskService/EnqueueTask"
 PUBLISH_METRICS = "/gaia.metrics.v1.MetricsService/PublishMetrics"

@@ -17,8 +17,8 @@ from dataclasses import dataclass
 
 from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import OverloadedError
-from gaia_grpc.services.metrics.overload import Overload
-from gaia_grpc.services.metrics.pace import Pace
+from gaia_grpc.services.overload.metrics import Overload
+from gaia_grpc.services.overload.pace import Pace
 
 SHARE_OF_A_SOURCE = 4
 """A source may use a quarter of the room, so that it can't block the others."""

@@ -13,8 +13,8 @@ from google.protobuf.message import DecodeError
 
 from gaia_grpc.services.batches.merging import SmallCall
 from gaia_grpc.services.batches.single import CallContext
-from gaia_grpc.services.port.arrivals import Arrivals
-from gaia_grpc.services.port.backlog import ENQUEUE_TASK, NEW_WORK, PUBLISH_METRICS
+from gaia_grpc.services.overload.arrivals import Arrivals
+from gaia_grpc.services.overload.backlog import ENQUEUE_TASK, NEW_WORK, PUBLISH_METRICS
 
 CALL_BYTES = 4 << 10
 """A larger request counts as several waiting calls."""

@@ -13,8 +13,8 @@ from google.protobuf.message import DecodeError
 
 from gaia_grpc.services.batches.merging import LARGE_BYTES, SmallCall
 from gaia_grpc.services.batches.single import SHED_WIRE
-from gaia_grpc.services.metrics.overload import Overload
-from gaia_grpc.services.port.backlog import PUBLISH_METRICS
+from gaia_grpc.services.overload.backlog import PUBLISH_METRICS
+from gaia_grpc.services.overload.metrics import Overload
 from gaia_grpc.services.port.calls import Calls
 from gaia_grpc.services.port.deadlines import Context
 

@@ -7,7 +7,7 @@ they end at once. Nor does a busy loop alone, since callers that wait for each r
 import math
 from collections.abc import Callable
 
-from gaia_grpc.services.metrics.pace import Pace
+from gaia_grpc.services.overload.pace import Pace
 
 MIN_LOAD = 0.8
 LONG_WAIT_S = 0.2
