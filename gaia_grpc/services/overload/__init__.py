@@ -1,5 +1,6 @@
 """Decides whether a peer is overloaded, and which calls then wait or are refused.
 
+thresholds.py   the numbers by which all these files judge
 arrivals.py     the calls that wait to begin: lanes, fairness and refusals
 held.py         lets the calls of a stream or batch wait there
 backlog.py      says whether the peer has begun more work than it can finish soon

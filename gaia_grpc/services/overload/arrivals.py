@@ -37,6 +37,19 @@ import structlog
 from gaia_grpc.errors import OverloadedError
 from gaia_grpc.http2.types import Arrival
 from gaia_grpc.services.overload.backlog import NEW_WORK, PUBLISH_METRICS, Backlog
+from gaia_grpc.services.overload.thresholds import (
+    BEHIND_S,
+    CROWD,
+    CROWDED_MARGIN_S,
+    CROWDED_S,
+    EXPIRING_S,
+    LONG_QUEUE,
+    MARGIN_SHARE,
+    MAX_MARGIN_S,
+    MAX_STARTING,
+    MAX_WAITING,
+    SIMILAR,
+)
 from gaia_grpc.services.port.error_table import error_trailers, row_of, to_wire
 
 VITAL = (
@@ -51,10 +64,6 @@ OWN_LANES = frozenset((*VITAL, WATCH_HEALTH, *NEW_WORK))
 STREAMED = "streamed"
 """Stands for the methods of those other calls of streams."""
 
-MAX_WAITING = 20_000
-"""Beyond it, the connections with the most waiting calls have their newest refused."""
-MAX_STARTING = 64
-"""Calls that have left their lane, and that the transport has yet to begin."""
 CALLS_A_TURN = 4
 """Calls of one connection that begin together can share a command."""
 MAX_REFUSALS = 256
@@ -62,20 +71,6 @@ MAX_REFUSALS = 256
 LOOK_S = 0.01
 """The interval between two looks at a full backlog."""
 SWEEP_S = 0.1
-EXPIRING_S = 0.05
-BEHIND_S = 5.0
-"""A lane is behind for so long after a call has expired in it, or was late."""
-SIMILAR = 3.0
-"""An expired call says nothing about those that came with over so many times its time."""
-MARGIN_SHARE, MAX_MARGIN_S = 0.7, 3.5
-"""A call is then late with less than this left of its time. Fresher calls are waiting, and one that
-begins at the last moment often ends too late."""
-CROWD, CROWDED_S, CROWDED_MARGIN_S = 64, 0.25, 1.0
-"""So many calls in one iteration may have spent most of their time unseen, in the transport. For so
-long the margin is at least this, until the peer has caught up with those. But no call has been
-unseen for longer than the crowd has lasted."""
-LONG_QUEUE = 32
-"""While a connection has so many calls in a lane, the only call of another needs no margin."""
 LOG_INTERVAL_S = 10.0
 
 _REFUSAL = to_wire(

@@ -6,7 +6,7 @@ from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Hashable, Mapping
 from typing import Any
 
-from gaia_grpc.services.overload.metrics import LONG_WAIT_S, MIN_LOAD
+from gaia_grpc.services.overload.thresholds import LONG_WAIT_S, MIN_ITEMS, MIN_LOAD
 
 ENQUEUE_TASK = "/gaia.task.v1.TaskService/EnqueueTask"
 PUBLISH_METRICS = "/gaia.metrics.v1.MetricsService/PublishMetrics"
@@ -16,8 +16,6 @@ NEW_WORK: Mapping[str, Callable[[Any], int]] = {
     PUBLISH_METRICS: lambda request: 0 if request.may_wait else len(request.batches),
 }
 """The tasks or batches in a request. Metrics that may wait take long on purpose."""
-MIN_ITEMS = 64
-"""Fewer would not fill a round of the log."""
 
 
 class Backlog:

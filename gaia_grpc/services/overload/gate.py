@@ -19,6 +19,12 @@ from gaia_grpc.config import LimitsConfig
 from gaia_grpc.errors import OverloadedError
 from gaia_grpc.services.overload.metrics import Overload
 from gaia_grpc.services.overload.pace import Pace
+from gaia_grpc.services.overload.thresholds import (
+    MAX_RUN_WAIT_SHARE,
+    MAX_WAIT_SHARE,
+    PRESSURE_BEGINS,
+    PRESSURE_ENDS,
+)
 
 SHARE_OF_A_SOURCE = 4
 """A source may use a quarter of the room, so that it can't block the others."""
@@ -26,13 +32,7 @@ SHARE_OF_STREAMS = 2
 """All streams together may use half of the room, since streams wait for room and calls don't."""
 URGENT_SHARE = 0.125
 """Calls that may wait leave this share of the room, or their backlog would keep urgent ones out."""
-MAX_WAIT_SHARE, MAX_RUN_WAIT_SHARE = 0.4, 0.6
-"""The share of a call's time that the mean wait may take under overload. The second is for a
-source that already waits, since its batches are stored together and cost less."""
 MAX_OVERLAPPING = 10_000
-PRESSURE_BEGINS = 0.5
-PRESSURE_ENDS = 0.25
-"""Used shares of the room. Between the two the pressure stays as it was."""
 LEAST_RETRY_MS = 10
 LONGEST_RETRY_MS = 5_000
 UNKNOWN_RETRY_MS = 200

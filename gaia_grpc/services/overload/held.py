@@ -15,14 +15,12 @@ from gaia_grpc.services.batches.merging import SmallCall
 from gaia_grpc.services.batches.single import CallContext
 from gaia_grpc.services.overload.arrivals import Arrivals
 from gaia_grpc.services.overload.backlog import ENQUEUE_TASK, NEW_WORK, PUBLISH_METRICS
+from gaia_grpc.services.overload.thresholds import REFUSING_S
 
 CALL_BYTES = 4 << 10
 """A larger request counts as several waiting calls."""
 BATCH_WEIGHT = 10
 """A batch that waits counts as a running call. This keeps them below half of the limit on those."""
-REFUSING_S = 1.0
-"""The retry time of a refusal. So long new work is refused that the client sent before it knew,
-and that would overtake the retries. A busy peer may take most of that time to read it."""
 CLAIM_TASKS = "/gaia.task.v1.TaskService/ClaimTasks"
 
 Start = Callable[[list[SmallCall]], object]

@@ -8,11 +8,13 @@ import math
 from collections.abc import Callable
 
 from gaia_grpc.services.overload.pace import Pace
+from gaia_grpc.services.overload.thresholds import (
+    BEGINS_AFTER_S,
+    ENDS_AFTER_S,
+    LONG_WAIT_S,
+    MIN_LOAD,
+)
 
-MIN_LOAD = 0.8
-LONG_WAIT_S = 0.2
-BEGINS_AFTER_S = 1.0
-ENDS_AFTER_S = 3.0
 COMMIT_WEIGHT = 0.2
 
 

@@ -14,11 +14,9 @@ import time
 from collections.abc import Callable
 
 from gaia_grpc.common.cpu_time import wanted_cpu_s
+from gaia_grpc.services.overload.thresholds import DELAYING_LOAD, LINGERING_LOAD
 
 MAX_LINGER_S = 0.25
-LINGERING_LOAD = (0.12, 0.3)
-DELAYING_LOAD = (0.35, 0.55)
-"""The loads at which each wait begins, and at which it reaches its maximum."""
 MIN_CALLS_A_SECOND = 100
 """Delays never aim at fewer calls than this. They would save little, and make boards late."""
 SAMPLE_S = 0.1
