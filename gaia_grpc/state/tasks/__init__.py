@@ -24,6 +24,7 @@
     waiting_results.py   results that wait at their worker until the queue has room
     encoding.py          tasks and results as bytes; views.py adds what queries ask for
     store.py             every move of a task between its states; counts.py counts them
+    attempts.py          counts and resets the attempts of a task
     type_totals.py       the counters and times of each type, for monitoring
     lookup.py            finds tasks by id, number or key
     history.py           the events and the last error of each task

@@ -113,7 +113,7 @@ class BulkActions:
                 step.skipped_children += 1
                 continue
             if body.action == CANCEL:
-                self._store.note_cancel(task, left.cancel_id)
+                self._store.attempts.note_cancel(task, left.cancel_id)
                 step.dependents += len(self._store.children.open_of(task.number))
                 self._endings.cancel(task, body.reason)
             elif body.action == REQUEUE:

@@ -15,6 +15,7 @@ Parts of the store:
     mailboxes.py        finds the signals that are messages, and counts the unread ones
     replies.py          finds the reply to a message
     resuming.py         where a flow enters the order of pending tasks after a wait or a round
+    restarts.py         resets a task for its next round, or for a requeue from the start
     earlier_output.py   the output of ended rounds, and when that goes
     holds.py            tasks that no worker's code fits
 """

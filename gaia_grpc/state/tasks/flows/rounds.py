@@ -61,7 +61,7 @@ class TaskRounds:
         store.discard_unconfirmed_output(task)
         store.continue_output(task)
         store.earlier_output.end_round(task, self._bytes_to_drop(task))
-        store.begin_round(task, body.payload, kept, read, backlog, delay_ms)
+        store.restarts.begin_round(task, body.payload, kept, read, backlog, delay_ms)
         self._dependencies.cancel_discarded(task)
         self._endings.end_round(task, used, delay_ms)
         store.memory.trim()

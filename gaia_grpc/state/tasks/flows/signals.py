@@ -102,7 +102,7 @@ class TaskSignals:
             news = parent.rare.news
             self._endings.follow_up(self._endings.complete(wait, result, None))
             if body.mailbox and result:  # with a backlog, the flow reads on without a release
-                self._store.reset_retries(parent)
+                self._store.attempts.reset_retries(parent)
                 if body.has_message and self._context.feature_level >= CHATS_LEVEL:
                     self._store.children.set_news(parent, news)  # or each turn had a run more
         return command_pb2.CommandResult(done=command_pb2.Done())
