@@ -1,6 +1,7 @@
 """Parts of the API for tasks, and of the worker that runs them.
 
 _bulk.py           cancels, requeues and deletes tasks by a filter
+_claims.py         calls that claim tasks, or need a claim
 _schedules.py      schedules
 _dialogs.py        finds the flow of a key, asks it, and reads its state
 _headers.py        the headers of a task, with the OpenTelemetry context

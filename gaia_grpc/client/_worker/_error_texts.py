@@ -3,12 +3,12 @@
 import os
 import traceback
 
+from gaia_grpc.client._tasks._claims import MAX_ERROR_CHARACTERS, MAX_ERROR_TYPE_CHARACTERS
 from gaia_grpc.client.calls._text import clean_name, clean_text
 from gaia_grpc.client.jobs import (
     Fail,
     Retry,
 )
-from gaia_grpc.client.tasks import MAX_ERROR_CHARACTERS, MAX_ERROR_TYPE_CHARACTERS
 
 
 class Advice(str):
