@@ -9,7 +9,7 @@ from gaia_grpc.app import App, Mailbox, Signal, sleep, step
 from gaia_grpc.client import JSON, Retry, Worker, current_job
 from gaia_grpc.errors import FailedPreconditionError, NotFoundError
 from gaia_grpc.state.base.declarations import COMMANDS
-from gaia_grpc.state.tasks.store import TaskStore
+from gaia_grpc.state.tasks.flows.restarts import Restarts
 from tests.chaos.queue_controls import retried
 from tests.sim.system.flow_users import MONTH_S, OPTIONS
 from tests.sim.system.hooks import before
@@ -33,7 +33,7 @@ class Chats:
         """The questions whose sending has begun."""
         self._ending = {}
         """By (task, round), those of them when its function last returned."""
-        before(TaskStore, "begin_round", self._note_round)
+        before(Restarts, "begin_round", self._note_round)
         self._student = world.add_user("chat-app", self._hold_chats())
         for name in ("chats-1", "chats-2"):
             world.add_user(name, self._work(name))

@@ -21,9 +21,9 @@ from gaia_grpc.common.task_parts import MAX_HEADERS
 from gaia_grpc.state.base.commands import CHATS_LEVEL, FEATURE_LEVEL
 from gaia_grpc.state.tasks import forgetting
 from gaia_grpc.state.tasks.accounts import Accounts
+from gaia_grpc.state.tasks.attempts import TaskAttempts
 from gaia_grpc.state.tasks.flows.replies import Replies
 from gaia_grpc.state.tasks.metering import Metering
-from gaia_grpc.state.tasks.store import TaskStore
 from tests.state.access.school import School
 from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.tasks.chat_history import ChatHistory
@@ -70,7 +70,7 @@ def wake_everyone(self, flow, message, reply, real=Replies.answer):
 @pytest.mark.parametrize(
     ("owner", "name", "bug", "promise"),
     [
-        (TaskStore, "note_accident", lambda *_: None, "resume"),
+        (TaskAttempts, "note_accident", lambda *_: None, "resume"),
         (Replies, "answer", wake_everyone, "wake"),
         (Replies, "wake_all", lambda *_: None, "wake"),
         (Metering, "payer", lambda _, school, account: account, "charged"),
