@@ -9,7 +9,8 @@ from gaia.task.v1 import task_pb2
 from gaia_grpc.app import Mailbox, Signal, sleep, step
 from gaia_grpc.client import current_job
 from gaia_grpc.client._typed.replay._run import current_run
-from gaia_grpc.client._typed.waits._children import Children, Wait, end_ms_of
+from gaia_grpc.client._typed.waits._children import Children, Wait
+from gaia_grpc.client._typed.waits._keys import end_ms_of
 from gaia_grpc.client.tasks import TasksApi
 from gaia_grpc.errors import InvalidArgumentError
 from gaia_grpc.state.base.commands import LONG_FLOWS_LEVEL

@@ -7,7 +7,8 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from gaia.task.v1.task_pb2 import TASK_STATE_COMPLETED, NewTask, Task
 
 from gaia_grpc.client._typed.stand_ins._local import LocalClaim
-from gaia_grpc.client._typed.waits._children import Children, Wait, group_of
+from gaia_grpc.client._typed.waits._children import Children, Wait
+from gaia_grpc.client._typed.waits._keys import group_of
 
 
 class DryClaim(LocalClaim):
