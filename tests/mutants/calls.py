@@ -59,7 +59,7 @@ MUTANTS = (
     Mutant(
         "merged",
         "a cancelled claim keeps its tasks",
-        "gaia_grpc/client/tasks.py",
+        "gaia_grpc/client/_tasks/_claims.py",
         "for task in answer.tasks]",
         "for task in ()]",
         (MERGING + "test_a_cancelled_claim_loses_no_task",),

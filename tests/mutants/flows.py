@@ -18,7 +18,7 @@ MUTANTS = (
     ),
     _mutant(
         "children join the end of the queue",
-        "children",
+        "flows/children",
         "child.ancestry = parent.path",
         "pass",
         "test_flow_order.py::test_a_nested_flow_finishes_before_its_siblings",
@@ -81,7 +81,7 @@ MUTANTS = (
     ),
     _mutant(
         "an early signal counts as the flow's progress",
-        "child_outcomes",
+        "flows/child_outcomes",
         "if not each.is_early_signal)",
         "if each)",
         "test_signals.py::test_only_the_flows_own_wait_shows_that_it_has_used_a_failure",
@@ -95,7 +95,7 @@ MUTANTS = (
     ),
     _mutant(
         "a cancelled wait accepts a signal after its end",
-        "signals",
+        "flows/signals",
         "== COMPLETED or is_over:",
         "== COMPLETED:",
         "test_signals.py::test_a_signal_may_come_before_a_requeued_flow_waits_again",

@@ -152,7 +152,7 @@ class Chats:
         self._answered[question] = min(self._answered.get(question, token), token)
         self._note_progress(question)
 
-    def _note_round(self, _peer, store, task, _payload, kept, _read, backlog, *_):
+    def _note_round(self, _peer, restarts, task, _payload, kept, _read, backlog, *_):
         if task.task_type != self._chat.name:
             return
         if (event := ("round", task.task_id, task.rare.round)) in self._events:
@@ -160,7 +160,7 @@ class Chats:
         self._note_progress(event)
         self._world.timeline.counts["rounds"] += 1
         later = self._asked - self._ending.get((task.task_id, task.rare.round), self._asked)
-        carried = (*kept, *map(store.numbered, backlog))
+        carried = (*kept, *map(restarts._store.numbered, backlog))
         has_later = any(JSON.decode(each.result) in later for each in carried)
         self._world.timeline.counts["messages during continue_as_new"] += has_later
 
