@@ -2,9 +2,10 @@
 
 import asyncio
 import math
+from contextlib import suppress
 from typing import Any
 
-from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
+from gaia.common.v1.common_pb2 import CONSISTENCY_LINEARIZABLE, CONSISTENCY_LOCAL
 from gaia.task.v1 import task_pb2
 from grpc.aio import UnaryUnaryMultiCallable
 
@@ -31,11 +32,11 @@ FINISHED = (
 )
 DEADLINE_TEXT = "the deadline passed"
 """The cluster's `last_error` for a task that was not done in time."""
-WAIT_S = 50.0
+WAIT_S = 50
 """The wait of one call; proxies end a silent one after a minute. Pings find a frozen peer."""
 LAST_WAIT_S = 0.25
 """A wait ends so long before the caller's timeout, whose error can then name the task's state."""
-MIN_INTERVAL_S = 0.1
+MIN_INTERVAL_S = 0.25
 """Between two calls for one task. A peer that stops responds without waiting."""
 
 
@@ -63,9 +64,12 @@ async def finished(
                 task = (await connection.call(_get_task, request, timeout=timeout)).task
                 if task_type:
                     require_type(task, task_type)
-            request.consistency, end_s = CONSISTENCY_LOCAL, limit.when() or math.inf
+            end_s, now_s = limit.when() or math.inf, asyncio.get_running_loop().time
             while task.state not in FINISHED:
-                task = await _wait_once(connection, request, end_s) or task
+                next_s = now_s() + MIN_INTERVAL_S
+                task = await _next_state(connection, request, end_s) or task
+                if task.state not in FINISHED:
+                    await asyncio.sleep(next_s - now_s())
             return task
     except TimeoutError as error:
         if not limit.expired():
@@ -87,32 +91,49 @@ def _get_task(
     return peer.tasks.GetTask
 
 
+async def _next_state(
+    connection: Connection, request: task_pb2.GetTaskRequest, end_s: float
+) -> task_pb2.Task | None:
+    """A local read spares a round of the log. But its peer may lack the task, or its requeue."""
+    request.consistency = CONSISTENCY_LOCAL
+    with suppress(NotFoundError):
+        task = await _wait_once(connection, request, end_s)
+        if (
+            task is None
+            or task.state == task_pb2.TASK_STATE_COMPLETED
+            or task.state not in FINISHED
+        ):
+            return task
+    request.consistency = CONSISTENCY_LINEARIZABLE
+    return await _wait_once(connection, request, end_s)
+
+
 async def _wait_once(
     connection: Connection, request: task_pb2.GetTaskRequest, end_s: float
 ) -> task_pb2.Task | None:
     """Returns None during an outage."""
-    now_s = asyncio.get_running_loop().time
-    began_s, task = now_s(), None
-    left_s = end_s - began_s
-    wait_s = min(WAIT_S, left_s - LAST_WAIT_S if left_s > 2 * LAST_WAIT_S else max(left_s, 0))
-    request.wait.CopyFrom(duration(wait_s))
+
+    def set_wait(request: task_pb2.GetTaskRequest) -> None:
+        if (left_s := max(end_s - asyncio.get_running_loop().time(), 0)) < WAIT_S + LAST_WAIT_S:
+            request.wait.CopyFrom(duration(max(left_s - LAST_WAIT_S, left_s / 2)))
+
+    request.wait.seconds = WAIT_S
     try:
         found = await connection.call(
             _get_task,
             request,
-            timeout=connection.timeout + wait_s,
-            attempt_timeout=connection.attempt_timeout + wait_s,
+            timeout=connection.timeout + WAIT_S,
+            attempt_timeout=connection.attempt_timeout + WAIT_S,
+            before_attempt=set_wait,
         )
-        if (task := found.task).state in FINISHED:
-            return task
     except UnavailableError, OutcomeUnknownError, OverloadedError:
         connection.require_open()
+        return None
     except asyncio.CancelledError:
         if not (own := asyncio.current_task()) or not own.cancelling():
             connection.require_open()  # closing the client cancels its calls
         raise
-    await asyncio.sleep(began_s + MIN_INTERVAL_S - now_s())
-    return task
+    return found.task
 
 
 def _not_done(task_id: str, task: task_pb2.Task | None, timeout_s: float) -> TaskNotDoneError:

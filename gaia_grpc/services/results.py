@@ -1,13 +1,11 @@
 """GetTask. With `wait`, it reads this peer's state again until the task has finished."""
 
-from contextlib import suppress
 from typing import Final
 
 from gaia.command.v1 import query_pb2
-from gaia.common.v1.common_pb2 import CONSISTENCY_LINEARIZABLE, CONSISTENCY_LOCAL
+from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.errors import DomainError
 from gaia_grpc.services.ingress import Ingress
 from gaia_grpc.services.long_polls import LongPolls
 from gaia_grpc.services.port.calls import Calls
@@ -16,8 +14,11 @@ from gaia_grpc.state.base.topics import task_output
 
 WAITS_PER_CALL: Final = 4
 """So many may wait for each call that a peer admits. They don't count among those calls."""
-_REVERSIBLE: Final = (task_pb2.TASK_STATE_FAILED, task_pb2.TASK_STATE_CANCELLED)
-_FINISHED: Final = (task_pb2.TASK_STATE_COMPLETED, *_REVERSIBLE)
+_FINISHED: Final = (
+    task_pb2.TASK_STATE_COMPLETED,
+    task_pb2.TASK_STATE_FAILED,
+    task_pb2.TASK_STATE_CANCELLED,
+)
 
 
 class ResultWaits(LongPolls):
@@ -33,10 +34,7 @@ class ResultWaits(LongPolls):
         if not request.HasField("wait"):
             return (await ingress.query(context, query, request.consistency)).get_task
         version = ingress.log.topic_version(topic := task_output(request.task_id))
-        if request.consistency == CONSISTENCY_LOCAL:
-            found = await self._read_here(query, context)
-        else:
-            found = (await ingress.query(context, query, request.consistency)).get_task
+        found = (await ingress.query(context, query, request.consistency)).get_task
         if found.task.state in _FINISHED:
             return found
         if not self.is_stopped:
@@ -55,9 +53,4 @@ class ResultWaits(LongPolls):
     async def _read_here(
         self, query: query_pb2.Query, context: Context
     ) -> task_pb2.GetTaskResponse:
-        """A peer that is behind may lack the task or its requeue, so only a fresh read refuses."""
-        with suppress(DomainError):
-            found = (await self._ingress.query(context, query, CONSISTENCY_LOCAL)).get_task
-            if found.task.state not in _REVERSIBLE:
-                return found
-        return (await self._ingress.query(context, query, CONSISTENCY_LINEARIZABLE)).get_task
+        return (await self._ingress.query(context, query, CONSISTENCY_LOCAL)).get_task

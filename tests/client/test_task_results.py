@@ -5,7 +5,7 @@ from contextlib import suppress
 
 import grpc
 import pytest
-from gaia.common.v1.common_pb2 import CONSISTENCY_LOCAL
+from gaia.common.v1.common_pb2 import CONSISTENCY_LINEARIZABLE, CONSISTENCY_LOCAL
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import JSON, new_task
@@ -177,12 +177,14 @@ class Waited:
     timeout, attempt_timeout = 30, 5
 
     def __init__(self, *outcomes):
-        self.outcomes, self.waits_s = list(outcomes), []
+        self.outcomes, self.waits_s, self.consistencies = list(outcomes), [], []
 
     def require_open(self):
         pass
 
     async def call(self, _, request, **options):
+        options.get("before_attempt", bool)(request)
+        self.consistencies.append(request.consistency)
         self.waits_s.append(request.wait.ToMilliseconds() / 1000)
         if not self.outcomes:
             await asyncio.Event().wait()
@@ -211,6 +213,30 @@ async def test_the_end_of_the_patience_names_a_hold_until_the_task_gets_past_it(
         await finished(Waited(*tasks), task_pb2.GetTaskRequest(task_id="t1"), 20)
     assert text in caught.value.message
     assert asyncio.get_running_loop().time() - began_s == pytest.approx(20)
+
+
+@pytest.mark.parametrize(
+    "stale", [NotFoundError("no task"), task_pb2.Task(state=FAILED), task_pb2.Task(state=CANCELLED)]
+)
+@in_virtual_time
+async def test_a_peer_that_lags_does_not_end_the_wait(stale):
+    """It lacks the new task, or still shows the end from before a requeue."""
+    done = task_pb2.Task(state=COMPLETED, result=b"B")
+    connection = Waited(stale, HELD, done)
+    assert await finished(connection, task_pb2.GetTaskRequest(task_id="t1"), None, HELD) == done
+    assert connection.consistencies == [
+        CONSISTENCY_LOCAL,
+        CONSISTENCY_LINEARIZABLE,
+        CONSISTENCY_LOCAL,
+    ]
+
+
+@pytest.mark.parametrize("timeout_s", [0.1, 0.5, 5, 70])
+@in_virtual_time
+async def test_a_timeout_names_a_recent_state_of_a_new_task(timeout_s):
+    request, new = task_pb2.GetTaskRequest(task_id="t1"), task_pb2.Task(state=PENDING)
+    with pytest.raises(TaskNotDoneError, match="it is CLAIMED"):
+        await finished(Waited(claimed_after()), request, timeout_s, new)
 
 
 @in_virtual_time

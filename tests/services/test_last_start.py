@@ -6,7 +6,9 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.app import Dialog, sleep, step
+from gaia_grpc.client import jobs
 from gaia_grpc.client._typed.waits import _children
+from gaia_grpc.client.held_claim import HeldClaim
 from gaia_grpc.errors import ResourceExhaustedError, TaskFailedError
 from gaia_grpc.state.base.commands import QUICK_FLOWS_LEVEL
 from tests.services.test_typed_tasks import rig as rig  # a fixture
@@ -50,6 +52,13 @@ def add_flow(rig):
     return flow
 
 
+@pytest.fixture
+def quick_clean_up(monkeypatch):
+    """On a busy machine, any clean-up may take long."""
+    monkeypatch.setattr(jobs, "LAST_START_DELAY_S", TIMEOUT_S)
+
+
+@pytest.mark.usefixtures("quick_clean_up")
 async def test_a_turn_lists_no_children_and_each_start_shares_the_entry_of_its_release(
     rig, monkeypatch
 ):
@@ -165,6 +174,45 @@ async def test_beside_a_branch_the_child_starts_at_once(rig):
         assert await (await flow.enqueue(None)).result(timeout=TIMEOUT_S) is None
 
 
+@pytest.mark.parametrize("place", ["finally", "hook"])
+async def test_a_slow_clean_up_does_not_delay_the_child(rig, place):
+    @rig.app.task("part")
+    async def part(_: None) -> None:
+        has_run.set()
+
+    @rig.app.around_attempt
+    async def hook(job):
+        try:
+            yield
+        finally:
+            if (place, job.task_type) == ("hook", "flow"):
+                await has_run.wait()
+
+    @rig.app.flow("flow")
+    async def flow(_: None) -> None:
+        try:
+            await part.map("all", [None])
+        finally:
+            if place == "finally":
+                await has_run.wait()
+
+    has_run = asyncio.Event()
+    async with rig.worker(concurrency=2):
+        assert await (await flow.enqueue(None)).result(timeout=TIMEOUT_S) is None
+
+
+async def test_the_claim_is_renewed_while_its_last_child_is_retried(rig, monkeypatch):
+    async def keep(_):
+        is_kept.set()
+
+    flow, is_kept = add_flow(rig), asyncio.Event()
+    monkeypatch.setattr(HeldClaim, "keep", keep)
+    intercept(rig, monkeypatch, task_pb2.EnqueueChildTasksRequest, is_kept.wait)
+    async with rig.worker():
+        assert await (await flow.enqueue(1)).result(timeout=TIMEOUT_S) == [2, 4]
+
+
+@pytest.mark.usefixtures("quick_clean_up")
 async def test_a_wait_under_a_timer_of_asyncio_is_refused_and_not_added(rig):
     @rig.app.flow("flow")
     async def flow(_: None) -> None:

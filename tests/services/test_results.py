@@ -4,13 +4,9 @@ import asyncio
 
 import grpc
 import pytest
-from gaia.task.v1 import task_pb2
 
-from gaia_grpc.node.api import ReadConsistency
-from gaia_grpc.services.port.error_table import CallFailed
 from tests.services.test_dialog_waits import WAIT, soon
 from tests.services.test_lost_quorum import running_peer
-from tests.state.snapshots import restored, whole_snapshot
 from tests.support.virtual_time import in_virtual_time
 
 LOCAL = {"consistency": "CONSISTENCY_LOCAL"}
@@ -69,34 +65,6 @@ async def test_a_wait_that_ends_first_returns_the_open_task(stops):
         if stops:
             peer.services.end_waits()
         assert await soon(peer, call) == await peer.call("GetTask", **task)
-
-
-@pytest.mark.parametrize("stale", ["no task", "failed", "cancelled"])
-@in_virtual_time
-async def test_a_peer_that_is_behind_reports_no_old_end(stale):
-    async with running_peer() as peer:
-        old = restored(whole_snapshot(peer.node.machine))
-        claim = await claimed(peer)
-        task = {"task_id": claim["task_id"]}
-        if stale != "no task":
-            if stale == "failed":
-                await peer.call("FailTask", **claim, error="no", permanent=True)
-            else:
-                await peer.call("CancelTask", **task)
-            old = restored(whole_snapshot(peer.node.machine))
-            await peer.call("RequeueTask", **task)
-
-        async def read(query, *, consistency, timeout_s, fresh=peer.node.read):
-            if consistency is ReadConsistency.LOCAL:
-                return old.query(query, old.elapsed_ms)
-            return await fresh(query, consistency=consistency, timeout_s=timeout_s)
-
-        peer.node.read = read
-        found = await peer.call("GetTask", **task, **LOCAL, wait={"seconds": 1})
-        assert found.task.state in (task_pb2.TASK_STATE_PENDING, task_pb2.TASK_STATE_CLAIMED)
-        with pytest.raises(CallFailed) as caught:
-            await peer.call("GetTask", task_id="t-000000000099", **LOCAL, **WAIT)
-        assert caught.value.wire.code == grpc.StatusCode.NOT_FOUND
 
 
 @in_virtual_time
