@@ -7,7 +7,12 @@ import { describe, it } from "node:test";
 import type { ConnectRouter } from "@connectrpc/connect";
 import { connectNodeAdapter } from "@connectrpc/connect-node";
 import { type AlertEvent, connect, type Task } from "gaia-node";
-import { TaskService, TaskState, type WatchOutputRequest } from "./gen/gaia/task/v1/task_pb.js";
+import {
+  type GetTaskRequest,
+  TaskService,
+  TaskState,
+  type WatchOutputRequest,
+} from "./gen/gaia/task/v1/task_pb.js";
 import { gaia, listen, PEER, startProxy, startWorker, stored, tasks } from "./support.js";
 
 describe("a caller", { concurrency: true }, () => {
@@ -90,7 +95,7 @@ describe("a caller", { concurrency: true }, () => {
     ]);
   });
 
-  it("asks for fewer progress messages while it waits for many tasks", async (test) => {
+  it("asks for fewer progress messages while it reads many outputs", async (test) => {
     const intervals: number[] = [];
     const watchOutput = async function* ({ intervalMs }: WatchOutputRequest) {
       intervals.push(intervalMs);
@@ -100,10 +105,27 @@ describe("a caller", { concurrency: true }, () => {
     const client = connect({
       cluster: await listen(test, http2.createServer(connectNodeAdapter({ routes }))),
     });
-    await Promise.all(Array.from({ length: 100 }, () => client.task("t-1").result()));
+    const read = () => Array.fromAsync(client.task("t-1").output());
+    await Promise.all(Array.from({ length: 100 }, read));
     assert.ok(Math.max(...intervals) > 5000);
-    await client.task("t-1").result();
+    await read();
     assert.equal(intervals.at(-1), 1000);
+  });
+
+  it("repeats the wait for a result, and waits longer beside many others", async (test) => {
+    const waits: bigint[] = [];
+    const getTask = ({ wait }: GetTaskRequest) => {
+      const isFirst = waits.push(wait?.seconds ?? 0n) === 1;
+      return { task: { state: isFirst ? TaskState.CLAIMED : TaskState.COMPLETED } };
+    };
+    const routes = (router: ConnectRouter) => router.service(TaskService, { getTask });
+    const client = connect({
+      cluster: await listen(test, http2.createServer(connectNodeAdapter({ routes }))),
+    });
+    await client.task("t-1").result();
+    assert.deepEqual(waits, [1n, 1n]);
+    await Promise.all(Array.from({ length: 100 }, () => client.task("t-1").result()));
+    assert.ok(waits.includes(6n));
   });
 
   it("stops waiting at its signal, and for an unknown task", async () => {

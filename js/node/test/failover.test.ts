@@ -54,16 +54,29 @@ describe("a client", { concurrency: true }, () => {
       router.service(TaskService, { watchOutput }),
     );
     const others = new AbortController();
-    for (let count = 0; count < 1200; count += 1)
-      client
-        .task("t-1")
-        .result(others)
-        .catch(() => {});
-    const result = client.task("t-2").result(soon(60_000));
+    const read = (id: string, options: { signal: AbortSignal }) =>
+      Array.fromAsync(client.task(id).output(options));
+    for (let count = 0; count < 1200; count += 1) read("t-1", others).catch(() => {});
+    const output = read("t-2", soon(60_000));
     others.abort();
     await until(() => intervals.length);
     freeze();
-    assert.deepEqual([await result, intervals[0]], [null, 60_000]);
+    assert.deepEqual([await output, intervals[0]], [[], 60_000]);
+  });
+
+  it("leaves a frozen peer while it waits for a result", async (test) => {
+    let calls = 0;
+    const getTask = async (_: unknown, context: HandlerContext) => {
+      if (++calls === 1) await ignore(context);
+      return { task: { state: TaskState.COMPLETED } };
+    };
+    const { client, freeze } = await connectTwice(test, (router) =>
+      router.service(TaskService, { getTask }),
+    );
+    const result = client.task("t-1").result(soon(60_000));
+    await until(() => calls);
+    freeze();
+    assert.equal(await result, null);
   });
 
   it("leaves a peer that responds to pings, but not to a call", async (test) => {
