@@ -35,8 +35,7 @@ COLUMNS = (
     "ALERT", "STUDENT", "APP", "PATTERN", "SEVERITY", "STATE", "RISK", "USUAL", "WHY",
 )  # fmt: skip
 
-app = typer.Typer(help="List and handle alerts about students in need of help.", cls=ListByDefault,
-                  rich_markup_mode=None)  # fmt: skip
+app = typer.Typer(cls=ListByDefault)
 app.command("replay")(replay_alerts)
 
 ClassroomOption = Annotated[str, typer.Option("--classroom", help="Only for this classroom.")]

@@ -31,11 +31,7 @@ from gaia_grpc.errors import ConfigError, FailedPreconditionError
 from gaia_grpc.rosters.writer import list_all_classrooms, list_principals
 lazy from gaia_grpc.web.config import parse_base
 
-app = typer.Typer(
-    help="Connect Moodle, Canvas or another learning management system.",
-    cls=ListByDefault,
-    rich_markup_mode=None,
-)
+app = typer.Typer(cls=ListByDefault)
 
 NameArgument = Annotated[
     str,

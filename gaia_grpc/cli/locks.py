@@ -16,9 +16,7 @@ from gaia_grpc.cli.output import (
     time_text,
 )
 
-app = typer.Typer(
-    help="List and release distributed locks.", cls=ListByDefault, rich_markup_mode=None
-)
+app = typer.Typer(cls=ListByDefault)
 
 
 @app.command("list")

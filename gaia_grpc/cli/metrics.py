@@ -23,8 +23,7 @@ from gaia_grpc.cli.output import (
     print_table,
 )
 
-app = typer.Typer(help="Show students' metrics, in windows of 5 minutes.", rich_markup_mode=None,
-                  cls=ListByDefault)  # fmt: skip
+app = typer.Typer(cls=ListByDefault)
 
 TimelineOption = Annotated[
     str,

@@ -19,11 +19,7 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.cli.tasks import options as task_options
 from gaia_grpc.client._tasks._schedules import missed_runs_of, step_warning
 
-app = typer.Typer(
-    help="Create tasks at intervals or by a cron expression.",
-    cls=ListByDefault,
-    rich_markup_mode=None,
-)
+app = typer.Typer(cls=ListByDefault)
 
 NameArgument = Annotated[str, typer.Argument(metavar="NAME")]
 COLUMNS = ("NAME", "TYPE", "WHEN", "NEXT (UTC)", "RUNS", "SKIPPED", "LAST TASK", "NOTE")

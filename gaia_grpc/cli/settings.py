@@ -11,9 +11,7 @@ from gaia_grpc.cli.output import ListByDefault, print_json, print_table
 from gaia_grpc.common.durations import is_same_value
 from gaia_grpc.errors import NotFoundError
 
-app = typer.Typer(
-    help="Show and change the cluster's settings.", cls=ListByDefault, rich_markup_mode=None
-)
+app = typer.Typer(cls=ListByDefault)
 
 
 @app.command("list")

@@ -53,7 +53,7 @@ class Verdict(StrEnum):
     WRONG = "wrong"
 
 
-app = typer.Typer(help="List, submit and mark students' written answers.", rich_markup_mode=None)
+app = typer.Typer()
 
 AnswersArgument = Annotated[list[str], typer.Argument(metavar="ANSWER...", help="Ids of answers.")]
 

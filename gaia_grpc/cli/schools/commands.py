@@ -33,11 +33,7 @@ from gaia_grpc.client import Client
 from gaia_grpc.errors import ConfigError
 lazy from gaia_grpc.cli.schools.cells import check_target, door_to, doors_in, doors_known_to
 
-app = typer.Typer(
-    help="Assign schools (tenants) to clusters (cells), and move them.",
-    cls=ListByDefault,
-    rich_markup_mode=None,
-)
+app = typer.Typer(cls=ListByDefault)
 
 SchoolId = Annotated[str, typer.Argument(metavar="SCHOOL")]
 To = Annotated[

@@ -24,7 +24,7 @@ from gaia_grpc.errors import ConfigError
 from gaia_grpc.files.lesson_tables import Cells, lesson_table, state_text, student_table
 from gaia_grpc.files.spreadsheets import csv_text
 
-app = typer.Typer(help="Show what each student did in each lesson.", rich_markup_mode=None)
+app = typer.Typer()
 
 ClassroomArgument = Annotated[str, typer.Argument(metavar="CLASSROOM")]
 SinceOption = Annotated[

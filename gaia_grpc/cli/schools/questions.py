@@ -16,9 +16,7 @@ COLUMNS = (
 )  # fmt: skip
 MAX_QUESTIONS = 1_000
 
-app = typer.Typer(
-    help="Manage the questions that students answer in an app.", rich_markup_mode=None
-)
+app = typer.Typer()
 
 QuestionArgument = Annotated[str, typer.Argument(metavar="QUESTION", help="Id of the question.")]
 

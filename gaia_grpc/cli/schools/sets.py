@@ -52,10 +52,7 @@ from gaia_grpc.files.spreadsheets import csv_text
 
 MAX_SETS = 1_000
 
-app = typer.Typer(
-    help="Manage sets of questions, and export their results.",
-    rich_markup_mode=None,
-)
+app = typer.Typer()
 
 SetArgument = Annotated[str, typer.Argument(metavar="SET", help="Id of the set.")]
 ColumnsOption = Annotated[

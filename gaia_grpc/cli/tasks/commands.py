@@ -52,9 +52,7 @@ from gaia_grpc.client.task_results import result_of
 from gaia_grpc.common.task_parts import MAX_CHILDREN, WAIT_TYPE
 from gaia_grpc.errors import ConfigError
 
-app = typer.Typer(
-    help="Add, inspect and control tasks in the queue.", cls=ListByDefault, rich_markup_mode=None
-)
+app = typer.Typer(cls=ListByDefault)
 app.add_typer(policies.app, name="policy")
 
 TaskArgument = Annotated[str, typer.Argument(metavar="TASK_ID")]

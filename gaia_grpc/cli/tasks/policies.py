@@ -20,9 +20,7 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.cli.school_option import note_shared
 from gaia_grpc.cli.tasks.view import pause_text
 
-app = typer.Typer(
-    help="Manage the retry policies of task types.", cls=ListByDefault, rich_markup_mode=None
-)
+app = typer.Typer(help="Manage the retry policies of task types.", cls=ListByDefault)
 
 TypeArgument = Annotated[str, typer.Argument(metavar="TYPE")]
 COLUMNS = (

@@ -21,9 +21,7 @@ from gaia_grpc.cli.output import (
 from gaia_grpc.common.usage_bounds import MICROS, MOST_BUDGETS, MOST_CAP_MICROS
 from gaia_grpc.errors import ConfigError
 
-app = typer.Typer(
-    help="Cap what the tasks of an account may cost.", cls=ListByDefault, rich_markup_mode=None
-)
+app = typer.Typer(cls=ListByDefault)
 
 AccountArgument = Annotated[str, typer.Argument(metavar="ACCOUNT")]
 COLUMNS = ("ACCOUNT", "CAP", "SPENT", "RESERVED", "REFUSED", "PER", f"RENEWS ({LOG_TIME}, UTC)")

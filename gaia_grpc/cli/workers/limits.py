@@ -17,9 +17,7 @@ from gaia_grpc.cli.output import (
 )
 from gaia_grpc.common.usage_bounds import MOST_LIMITS, MOST_PER_MINUTE, MOST_RUNNING
 
-app = typer.Typer(
-    help="Manage the rate limits that workers share.", cls=ListByDefault, rich_markup_mode=None
-)
+app = typer.Typer(cls=ListByDefault)
 
 NameArgument = Annotated[str, typer.Argument(metavar="NAME")]
 COLUMNS = (
