@@ -25,6 +25,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_note,
+    print_result,
     print_table,
 )
 from gaia_grpc.client import AlertListener
@@ -226,10 +227,7 @@ def intervene(
         timeline_id=timeline,
     )
     found = ask(cluster, lambda peer: peer.alerts.RecordIntervention, request).intervention
-    if json_output:
-        print_json(found)
-    else:
-        print(found.intervention_id)
+    print_result(found, json_output, found.intervention_id)
 
 
 @app.command("interventions")
@@ -356,8 +354,5 @@ def _print_event(event: alert_pb2.AlertEvent) -> None:
 
 
 def _print_alert(alert: alert_pb2.Alert, json_output: bool) -> None:
-    if json_output:
-        print_json(alert)
-    else:
-        state = enum_word(alert_pb2.AlertState.Name, alert.state, "ALERT_STATE")
-        print(f"{alert.alert_id} {state}")
+    state = enum_word(alert_pb2.AlertState.Name, alert.state, "ALERT_STATE")
+    print_result(alert, json_output, f"{alert.alert_id} {state}")

@@ -43,6 +43,11 @@ def print_json(message: Message) -> None:
     print(json_format.MessageToJson(message))
 
 
+def print_result(message: Message, json_output: bool, text: str) -> None:
+    """Prints the message for `--json`, and otherwise the text."""
+    print(json_format.MessageToJson(message) if json_output else text)
+
+
 def print_plain_json(value: Any) -> None:
     """Prints a value that is no protobuf message as JSON."""
     print(json.dumps(value, indent=2))

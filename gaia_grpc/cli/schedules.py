@@ -13,6 +13,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_note,
+    print_result,
     print_table,
     time_text,
 )
@@ -123,10 +124,7 @@ def trigger_schedule(
     """Create a task now, even if the schedule is paused or its last task is unfinished."""
     request = task_pb2.TriggerScheduleRequest(name=name)
     response = ask(cluster, lambda peer: peer.tasks.TriggerSchedule, request)
-    if json_output:
-        print_json(response)
-    else:
-        print(f"{response.task.task_id} enqueued")
+    print_result(response, json_output, f"{response.task.task_id} enqueued")
 
 
 @app.command("delete")
@@ -136,10 +134,7 @@ def delete_schedule(
     """Delete a schedule. Its tasks stay."""
     request = task_pb2.DeleteScheduleRequest(name=name)
     response = ask(cluster, lambda peer: peer.tasks.DeleteSchedule, request)
-    if json_output:
-        print_json(response)
-    else:
-        print(f"deleted {name}")
+    print_result(response, json_output, f"deleted {name}")
 
 
 def _show(schedule: task_pb2.Schedule, json_output: bool) -> None:

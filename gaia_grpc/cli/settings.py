@@ -7,7 +7,7 @@ from gaia.cluster.v1 import cluster_pb2
 
 from gaia_grpc.cli.ask import ask
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, parse_pairs
-from gaia_grpc.cli.output import ListByDefault, print_json, print_table
+from gaia_grpc.cli.output import ListByDefault, print_json, print_result, print_table
 from gaia_grpc.common.durations import is_same_value
 from gaia_grpc.errors import NotFoundError
 
@@ -68,10 +68,7 @@ def get_setting(
     setting = next((item for item in found.settings if item.name == name), None)
     if setting is None:
         raise NotFoundError(f"no setting {name}; `gaia settings` lists them")
-    if json_output:
-        print_json(setting)
-    else:
-        print(setting.value)
+    print_result(setting, json_output, setting.value)
 
 
 @app.command("set")

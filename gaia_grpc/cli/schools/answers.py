@@ -19,6 +19,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_plain_json,
+    print_result,
     printable,
 )
 from gaia_grpc.cli.schools.lessons import (
@@ -159,10 +160,7 @@ def submit_answer(
 def _mark(cluster: str, json_output: bool, done: str, **fields: Any) -> None:
     request = answer_pb2.MarkAnswersRequest(**fields)
     answer = ask(cluster, lambda peer: peer.answers.MarkAnswers, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{done}: {counted(answer.changed, 'answer')}")
+    print_result(answer, json_output, f"{done}: {counted(answer.changed, 'answer')}")
 
 
 def _verdict(value: int) -> str | None:

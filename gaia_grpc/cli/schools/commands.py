@@ -24,6 +24,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_plain_json,
+    print_result,
     print_table,
     time_text,
 )
@@ -140,10 +141,7 @@ def move(
 
 
 def _print_change(answer: PutSchoolResponse | CloseSchoolResponse, json_output: bool) -> None:
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{answer.school.school_id}: {_state(answer.school)}")
+    print_result(answer, json_output, f"{answer.school.school_id}: {_state(answer.school)}")
 
 
 def _state(school: School) -> str:

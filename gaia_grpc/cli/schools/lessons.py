@@ -18,6 +18,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_note,
+    print_result,
     print_table,
 )
 from gaia_grpc.errors import ConfigError
@@ -124,10 +125,8 @@ def end_lesson(
     """End the running lesson of a classroom, and close its open alerts."""
     request = lesson_pb2.EndLessonRequest(classroom_id=classroom)
     answer = ask(cluster, lambda peer: peer.lessons.EndLesson, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{classroom}: {'the lesson has ended' if answer.ended else 'no lesson is running'}")
+    text = f"{classroom}: {'the lesson has ended' if answer.ended else 'no lesson is running'}"
+    print_result(answer, json_output, text)
 
 
 def check_form(json_output: bool, csv_output: bool) -> None:

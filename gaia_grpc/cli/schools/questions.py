@@ -7,7 +7,7 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
-from gaia_grpc.cli.output import counted, print_json
+from gaia_grpc.cli.output import counted, print_json, print_result
 from gaia_grpc.cli.schools.lessons import ClassroomArgument, CsvOption, check_form, print_rows
 from gaia_grpc.errors import ConfigError
 
@@ -67,10 +67,8 @@ def put_question(
         spelling_counts=spelling_counts,
     )
     answer = ask(cluster, lambda peer: peer.answers.PutQuestion, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{classroom}: {'created' if answer.created else 'replaced'} {question}")
+    text = f"{classroom}: {'created' if answer.created else 'replaced'} {question}"
+    print_result(answer, json_output, text)
 
 
 @app.command("list")
@@ -116,7 +114,5 @@ def delete_question(
         )
     request = answer_pb2.DeleteQuestionRequest(classroom_id=classroom, question_id=question)
     answer = ask(cluster, lambda peer: peer.answers.DeleteQuestion, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{classroom}: deleted {question} with {counted(answer.removed_answers, 'answer')}")
+    text = f"{classroom}: deleted {question} with {counted(answer.removed_answers, 'answer')}"
+    print_result(answer, json_output, text)

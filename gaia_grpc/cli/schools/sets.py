@@ -35,6 +35,7 @@ from gaia_grpc.cli.output import (
     print_json,
     print_note,
     print_plain_json,
+    print_result,
     print_table,
     printable,
 )
@@ -332,10 +333,8 @@ def delete_set(
         raise ConfigError(f"this deletes {set_id} with its answers and can't be undone: add --yes")
     request = answer_pb2.DeleteSetRequest(classroom_id=classroom, set_id=set_id)
     answer = ask(cluster, lambda peer: peer.answers.DeleteSet, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{classroom}: deleted {set_id} with {counted(answer.removed_answers, 'answer')}")
+    text = f"{classroom}: deleted {set_id} with {counted(answer.removed_answers, 'answer')}"
+    print_result(answer, json_output, text)
 
 
 def _get(cluster: str, classroom: str, set_id: str) -> GetSetResponse:
@@ -348,11 +347,9 @@ def _state(found: QuestionSet) -> str:
 
 
 def _print_set(found: QuestionSet, json_output: bool) -> None:
-    if json_output:
-        print_json(PutSetResponse(set=found))
-        return
     about = f"{_state(found)}, {counted(len(found.question_ids), 'question')}"
-    print(f"{found.classroom_id}: {found.set_id} ({about}): {printable(found.title)}")
+    text = f"{found.classroom_id}: {found.set_id} ({about}): {printable(found.title)}"
+    print_result(PutSetResponse(set=found), json_output, text)
 
 
 def _print_questions(questions: list[Question], numbers: Sequence[int] = ()) -> None:

@@ -29,6 +29,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_note,
+    print_result,
     print_table,
     printable,
 )
@@ -296,10 +297,8 @@ def enqueue_task(
     if ensure and not key:
         raise ConfigError("--ensure needs --key")
     answer = ask(cluster, lambda peer: peer.tasks.EnqueueTask, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{answer.task.task_id} {'existed already' if answer.existing else 'enqueued'}")
+    text = f"{answer.task.task_id} {'existed already' if answer.existing else 'enqueued'}"
+    print_result(answer, json_output, text)
 
 
 @app.command("cancel")

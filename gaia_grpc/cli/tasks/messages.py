@@ -17,7 +17,7 @@ from gaia_grpc.cli.options import (
     TimeoutOption,
     run_async,
 )
-from gaia_grpc.cli.output import print_json
+from gaia_grpc.cli.output import print_result
 from gaia_grpc.client._tasks import _dialogs
 from gaia_grpc.errors import ConfigError
 
@@ -51,10 +51,8 @@ def send_signal(
     else:
         request.signal, what = name, f"the signal {name}"
     answer = ask(cluster, lambda peer: peer.tasks.SendSignal, request)
-    if json_output:
-        print_json(answer)
-    else:
-        print(f"{task_id} {'already had' if answer.existing else 'has'} {what}")
+    text = f"{task_id} {'already had' if answer.existing else 'has'} {what}"
+    print_result(answer, json_output, text)
 
 
 def ask_flow(
@@ -85,10 +83,7 @@ def ask_flow(
             return await _dialogs.ask(client.connection, request, timeout)
 
     answer = run_async(send())
-    if json_output:
-        print_json(answer)
-    else:
-        print(answer.reply_task_id)
+    print_result(answer, json_output, answer.reply_task_id)
 
 
 def _encoded(value: str) -> bytes:

@@ -14,6 +14,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_note,
+    print_result,
     print_table,
     printable,
 )
@@ -137,10 +138,7 @@ def delete_policy(
     """Delete the policy of a type; the task settings apply again."""
     request = task_pb2.DeleteTaskPolicyRequest(task_type=task_type)
     deleted = ask(cluster, lambda peer: peer.tasks.DeleteTaskPolicy, request).policy
-    if json_output:
-        print_json(deleted)
-    else:
-        print(f"the task settings apply to {deleted.task_type} again")
+    print_result(deleted, json_output, f"the task settings apply to {deleted.task_type} again")
 
 
 def pause_type(
@@ -173,11 +171,8 @@ def resume_type(
     """End the pause of a type."""
     request = task_pb2.ResumeTaskTypeRequest(task_type=task_type)
     pause = ask(cluster, lambda peer: peer.tasks.ResumeTaskType, request).pause
-    if json_output:
-        print_json(pause)
-    else:
-        school = f" for {pause.school_id}" if pause.school_id else ""
-        print(printable(f"{pause.task_type} is resumed{school}"))
+    school = f" for {pause.school_id}" if pause.school_id else ""
+    print_result(pause, json_output, printable(f"{pause.task_type} is resumed{school}"))
     _warn_of_other_schools(pause)
 
 

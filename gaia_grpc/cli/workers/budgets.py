@@ -15,6 +15,7 @@ from gaia_grpc.cli.output import (
     money_text,
     print_cut_off,
     print_json,
+    print_result,
     print_table,
     time_text,
 )
@@ -97,10 +98,7 @@ def remove_budget(
     """Remove the budget of an account, so that its tasks may cost anything."""
     request = task_pb2.DeleteBudgetRequest(account=account)
     removed = ask(cluster, lambda peer: peer.tasks.DeleteBudget, request).budget
-    if json_output:
-        print_json(removed)
-    else:
-        print(f"{removed.account} has no budget now")
+    print_result(removed, json_output, f"{removed.account} has no budget now")
 
 
 def _show(budget: task_pb2.Budget, *, json_output: bool) -> None:

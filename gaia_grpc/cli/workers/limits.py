@@ -12,6 +12,7 @@ from gaia_grpc.cli.output import (
     money_text,
     print_cut_off,
     print_json,
+    print_result,
     print_table,
     printable,
 )
@@ -90,10 +91,7 @@ def remove_limit(
     """Remove a limit that no running worker uses."""
     request = task_pb2.DeleteLimitRequest(name=name)
     removed = ask(cluster, lambda peer: peer.tasks.DeleteLimit, request).limit
-    if json_output:
-        print_json(removed)
-    else:
-        print(printable(f"removed the limit {removed.name}"))
+    print_result(removed, json_output, printable(f"removed the limit {removed.name}"))
 
 
 def _read(cluster: str, most: int) -> task_pb2.ListLimitsResponse:
