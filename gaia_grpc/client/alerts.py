@@ -12,9 +12,9 @@ from typing import Self
 
 from gaia.alert.v1 import alert_pb2
 
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, check_argument, checked_api, to_seconds
 from gaia_grpc.client.calls._text import clean_text
-from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency, duration
 from gaia_grpc.client.streams import ResumableStream, Subscription, silence_after
@@ -138,11 +138,8 @@ class AlertListener(Subscription[alert_pb2.AlertEvent]):
 
 
 @checked_api
-class AlertsApi:
+class AlertsApi(Api):
     """Calls of AlertService: alerts, and what teachers do about them."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     def listen(
         self,
@@ -204,7 +201,7 @@ class AlertsApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(self._connection, lambda peer: peer.alerts.ListAlerts, request, "alerts")
+        return self._pages(lambda peer: peer.alerts.ListAlerts, request, "alerts")
 
     async def acknowledge(
         self,
@@ -215,13 +212,10 @@ class AlertsApi:
         timeout: Seconds | None = None,
     ) -> alert_pb2.AcknowledgeAlertResponse:
         """Records that a teacher saw the alert, and mutes it for 5 minutes."""
-        return await self._connection.call(
-            lambda peer: peer.alerts.AcknowledgeAlert,
-            alert_pb2.AcknowledgeAlertRequest(
-                alert_id=alert_id, teacher_id=teacher_id, request_id=request_id
-            ),
-            timeout=timeout,
+        request = alert_pb2.AcknowledgeAlertRequest(
+            alert_id=alert_id, teacher_id=teacher_id, request_id=request_id
         )
+        return await self._call(lambda peer: peer.alerts.AcknowledgeAlert, request, timeout)
 
     async def snooze(
         self,
@@ -237,17 +231,14 @@ class AlertsApi:
 
         It leaves a request for help after `answers_until_ms` as it is; 0 answers all.
         """
-        return await self._connection.call(
-            lambda peer: peer.alerts.SnoozeAlert,
-            alert_pb2.SnoozeAlertRequest(
-                alert_id=alert_id,
-                teacher_id=teacher_id,
-                duration=duration(seconds),
-                answers_until_ms=answers_until_ms,
-                request_id=request_id,
-            ),
-            timeout=timeout,
+        request = alert_pb2.SnoozeAlertRequest(
+            alert_id=alert_id,
+            teacher_id=teacher_id,
+            duration=duration(seconds),
+            answers_until_ms=answers_until_ms,
+            request_id=request_id,
         )
+        return await self._call(lambda peer: peer.alerts.SnoozeAlert, request, timeout)
 
     async def resolve(
         self,
@@ -263,17 +254,14 @@ class AlertsApi:
 
         It leaves a request for help after `answers_until_ms` as it is; 0 answers all.
         """
-        return await self._connection.call(
-            lambda peer: peer.alerts.ResolveAlert,
-            alert_pb2.ResolveAlertRequest(
-                alert_id=alert_id,
-                teacher_id=teacher_id,
-                note=clean_text(note),
-                answers_until_ms=answers_until_ms,
-                request_id=request_id,
-            ),
-            timeout=timeout,
+        request = alert_pb2.ResolveAlertRequest(
+            alert_id=alert_id,
+            teacher_id=teacher_id,
+            note=clean_text(note),
+            answers_until_ms=answers_until_ms,
+            request_id=request_id,
         )
+        return await self._call(lambda peer: peer.alerts.ResolveAlert, request, timeout)
 
     async def intervene(
         self,
@@ -303,21 +291,18 @@ class AlertsApi:
             request_id: makes a repeated call of yours safe; the SDK's own retries always are.
             timeout: seconds for the whole call.
         """
-        return await self._connection.call(
-            lambda peer: peer.alerts.RecordIntervention,
-            alert_pb2.RecordInterventionRequest(
-                alert_id=alert_id,
-                student_id=student_id,
-                teacher_id=teacher_id,
-                kind=kind,
-                note=clean_text(note),
-                app_name=app_name,
-                timeline_id=timeline_id,
-                answers_until_ms=answers_until_ms,
-                request_id=request_id,
-            ),
-            timeout=timeout,
+        request = alert_pb2.RecordInterventionRequest(
+            alert_id=alert_id,
+            student_id=student_id,
+            teacher_id=teacher_id,
+            kind=kind,
+            note=clean_text(note),
+            app_name=app_name,
+            timeline_id=timeline_id,
+            answers_until_ms=answers_until_ms,
+            request_id=request_id,
         )
+        return await self._call(lambda peer: peer.alerts.RecordIntervention, request, timeout)
 
     def interventions(
         self,
@@ -338,6 +323,4 @@ class AlertsApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(
-            self._connection, lambda peer: peer.alerts.ListInterventions, request, "interventions"
-        )
+        return self._pages(lambda peer: peer.alerts.ListInterventions, request, "interventions")

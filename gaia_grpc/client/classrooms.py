@@ -5,18 +5,14 @@ from collections.abc import AsyncIterator, Sequence
 from gaia.classroom.v1 import classroom_pb2, student_data_pb2
 from gaia.lesson.v1 import lesson_pb2
 
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
-from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 
 
 @checked_api
-class ClassroomsApi:
+class ClassroomsApi(Api):
     """Calls of ClassroomService: members of classrooms. Ids are the school's pseudonyms."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def put(
         self,
@@ -34,18 +30,15 @@ class ClassroomsApi:
         Raises `FailedPreconditionError` (IDS_SHARED) if its school would get the id of another
         school's teacher or student, unless they are the `same_people`.
         """
-        return await self._connection.call(
-            lambda peer: peer.classrooms.PutClassroom,
-            classroom_pb2.PutClassroomRequest(
-                classroom_id=classroom_id,
-                name=name,
-                teacher_ids=teacher_ids,
-                student_ids=student_ids,
-                same_people=same_people,
-                request_id=request_id,
-            ),
-            timeout=timeout,
+        request = classroom_pb2.PutClassroomRequest(
+            classroom_id=classroom_id,
+            name=name,
+            teacher_ids=teacher_ids,
+            student_ids=student_ids,
+            same_people=same_people,
+            request_id=request_id,
         )
+        return await self._call(lambda peer: peer.classrooms.PutClassroom, request, timeout)
 
     async def change(
         self,
@@ -63,29 +56,25 @@ class ClassroomsApi:
 
         A classroom that does not exist yet is created. `same_people` is as for `put`.
         """
-        return await self._connection.call(
-            lambda peer: peer.classrooms.ChangeClassroom,
-            classroom_pb2.ChangeClassroomRequest(
-                classroom_id=classroom_id,
-                add_teacher_ids=add_teacher_ids,
-                add_student_ids=add_student_ids,
-                remove_teacher_ids=remove_teacher_ids,
-                remove_student_ids=remove_student_ids,
-                same_people=same_people,
-                request_id=request_id,
-            ),
-            timeout=timeout,
+        request = classroom_pb2.ChangeClassroomRequest(
+            classroom_id=classroom_id,
+            add_teacher_ids=add_teacher_ids,
+            add_student_ids=add_student_ids,
+            remove_teacher_ids=remove_teacher_ids,
+            remove_student_ids=remove_student_ids,
+            same_people=same_people,
+            request_id=request_id,
         )
+        return await self._call(lambda peer: peer.classrooms.ChangeClassroom, request, timeout)
 
     async def delete(
         self, classroom_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> classroom_pb2.DeleteClassroomResponse:
         """Deletes a classroom with its metrics, alerts and interventions. It can't be undone."""
-        return await self._connection.call(
-            lambda peer: peer.classrooms.DeleteClassroom,
-            classroom_pb2.DeleteClassroomRequest(classroom_id=classroom_id, request_id=request_id),
-            timeout=timeout,
+        request = classroom_pb2.DeleteClassroomRequest(
+            classroom_id=classroom_id, request_id=request_id
         )
+        return await self._call(lambda peer: peer.classrooms.DeleteClassroom, request, timeout)
 
     async def import_all(
         self,
@@ -105,17 +94,14 @@ class ClassroomsApi:
         import` whether the ids of the client's school have its prefix, and `exports` are the rows
         that this command keeps.
         """
-        return await self._connection.call(
-            lambda peer: peer.classrooms.ImportClassrooms,
-            classroom_pb2.ImportClassroomsRequest(
-                classrooms=classrooms,
-                same_people=same_people,
-                prefixed_ids=prefixed_ids,
-                exports=exports,
-                request_id=request_id,
-            ),
-            timeout=timeout,
+        request = classroom_pb2.ImportClassroomsRequest(
+            classrooms=classrooms,
+            same_people=same_people,
+            prefixed_ids=prefixed_ids,
+            exports=exports,
+            request_id=request_id,
         )
+        return await self._call(lambda peer: peer.classrooms.ImportClassrooms, request, timeout)
 
     async def get(
         self,
@@ -125,11 +111,10 @@ class ClassroomsApi:
         timeout: Seconds | None = None,
     ) -> classroom_pb2.GetClassroomResponse:
         """Reads one classroom."""
-        return await self._connection.call(
-            lambda peer: peer.classrooms.GetClassroom,
-            classroom_pb2.GetClassroomRequest(classroom_id=classroom_id, consistency=consistency),
-            timeout=timeout,
+        request = classroom_pb2.GetClassroomRequest(
+            classroom_id=classroom_id, consistency=consistency
         )
+        return await self._call(lambda peer: peer.classrooms.GetClassroom, request, timeout)
 
     def list(
         self,
@@ -142,9 +127,7 @@ class ClassroomsApi:
         request = classroom_pb2.ListClassroomsRequest(
             teacher_id=teacher_id, page_size=page_size, consistency=consistency
         )
-        return pages(
-            self._connection, lambda peer: peer.classrooms.ListClassrooms, request, "classrooms"
-        )
+        return self._pages(lambda peer: peer.classrooms.ListClassrooms, request, "classrooms")
 
     async def put_seats(
         self,
@@ -161,13 +144,10 @@ class ClassroomsApi:
             for place, student_id in enumerate(student_ids)
             if student_id
         ]
-        return await self._connection.call(
-            lambda peer: peer.classrooms.PutSeats,
-            classroom_pb2.PutSeatsRequest(
-                classroom_id=classroom_id, seats=seats, turned=turned, request_id=request_id
-            ),
-            timeout=timeout,
+        request = classroom_pb2.PutSeatsRequest(
+            classroom_id=classroom_id, seats=seats, turned=turned, request_id=request_id
         )
+        return await self._call(lambda peer: peer.classrooms.PutSeats, request, timeout)
 
     async def get_seats(
         self,
@@ -177,11 +157,8 @@ class ClassroomsApi:
         timeout: Seconds | None = None,
     ) -> classroom_pb2.GetSeatsResponse:
         """Reads the seating plan. The answer has no `plan` if nobody has saved one."""
-        return await self._connection.call(
-            lambda peer: peer.classrooms.GetSeats,
-            classroom_pb2.GetSeatsRequest(classroom_id=classroom_id, consistency=consistency),
-            timeout=timeout,
-        )
+        request = classroom_pb2.GetSeatsRequest(classroom_id=classroom_id, consistency=consistency)
+        return await self._call(lambda peer: peer.classrooms.GetSeats, request, timeout)
 
     async def export_student_data(
         self, student_id: str, *, same_people: bool = False
@@ -218,21 +195,15 @@ class ClassroomsApi:
         `compact_through_index`. `same_people` is as for `export_student_data`. Tasks that name no
         student stay, and the answer's `uncertain_tasks` has their types.
         """
-        return await self._connection.call(
-            lambda peer: peer.classrooms.DeleteStudentData,
-            classroom_pb2.DeleteStudentDataRequest(
-                student_id=student_id, same_people=same_people, request_id=request_id
-            ),
-            timeout=timeout,
+        request = classroom_pb2.DeleteStudentDataRequest(
+            student_id=student_id, same_people=same_people, request_id=request_id
         )
+        return await self._call(lambda peer: peer.classrooms.DeleteStudentData, request, timeout)
 
 
 @checked_api
-class LessonsApi:
+class LessonsApi(Api):
     """Calls of LessonService: what each student did in each lesson."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     def list(
         self,
@@ -261,7 +232,7 @@ class LessonsApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(self._connection, lambda peer: peer.lessons.ListLessons, request, "lessons")
+        return self._pages(lambda peer: peer.lessons.ListLessons, request, "lessons")
 
     async def latest(
         self,
@@ -271,20 +242,14 @@ class LessonsApi:
         timeout: Seconds | None = None,
     ) -> lesson_pb2.ListLessonsResponse:
         """Reads the running or last lesson of a classroom, if any, and the retention."""
-        return await self._connection.call(
-            lambda peer: peer.lessons.ListLessons,
-            lesson_pb2.ListLessonsRequest(
-                classroom_id=classroom_id, page_size=1, consistency=consistency
-            ),
-            timeout=timeout,
+        request = lesson_pb2.ListLessonsRequest(
+            classroom_id=classroom_id, page_size=1, consistency=consistency
         )
+        return await self._call(lambda peer: peer.lessons.ListLessons, request, timeout)
 
     async def end(
         self, classroom_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> lesson_pb2.EndLessonResponse:
         """Ends the running lesson of a classroom and closes its open alerts."""
-        return await self._connection.call(
-            lambda peer: peer.lessons.EndLesson,
-            lesson_pb2.EndLessonRequest(classroom_id=classroom_id, request_id=request_id),
-            timeout=timeout,
-        )
+        request = lesson_pb2.EndLessonRequest(classroom_id=classroom_id, request_id=request_id)
+        return await self._call(lambda peer: peer.lessons.EndLesson, request, timeout)

@@ -15,9 +15,9 @@ from typing import Self
 from gaia.lock.v1 import lock_pb2
 
 from gaia_grpc.client._failover._waiting import Waiting
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._cleanup import shielded
-from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency, duration
 from gaia_grpc.errors import (
@@ -42,11 +42,8 @@ request with this id. The cluster then requires the same `place`, which the call
 
 
 @checked_api
-class LocksApi:
+class LocksApi(Api):
     """Calls of LockService. `hold` does all that a lock needs; the others are single calls."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     def hold(
         self,
@@ -139,9 +136,7 @@ class LocksApi:
             fencing_token=lock.fencing_token,
             lease=None if lease is None else duration(lease),
         )
-        return await self._connection.call(
-            lambda peer: peer.locks.RenewLock, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.locks.RenewLock, request, timeout)
 
     async def release(
         self, lock: lock_pb2.Lock, *, request_id: str = "", timeout: Seconds | None = None
@@ -153,19 +148,14 @@ class LocksApi:
             fencing_token=lock.fencing_token,
             request_id=request_id,
         )
-        return await self._connection.call(
-            lambda peer: peer.locks.ReleaseLock, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.locks.ReleaseLock, request, timeout)
 
     async def get(
         self, name: str, *, consistency: Consistency = LINEARIZABLE, timeout: Seconds | None = None
     ) -> lock_pb2.GetLockResponse:
         """Reads one lock. Its `holder` is empty if it is free."""
-        return await self._connection.call(
-            lambda peer: peer.locks.GetLock,
-            lock_pb2.GetLockRequest(name=name, consistency=consistency),
-            timeout=timeout,
-        )
+        request = lock_pb2.GetLockRequest(name=name, consistency=consistency)
+        return await self._call(lambda peer: peer.locks.GetLock, request, timeout)
 
     def list(
         self,
@@ -178,7 +168,7 @@ class LocksApi:
         request = lock_pb2.ListLocksRequest(
             holder=owner, page_size=page_size, consistency=consistency
         )
-        return pages(self._connection, lambda peer: peer.locks.ListLocks, request, "locks")
+        return self._pages(lambda peer: peer.locks.ListLocks, request, "locks")
 
 
 class HeldLock:

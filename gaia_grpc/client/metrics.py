@@ -14,8 +14,8 @@ from gaia_grpc.client.buffer import (
     URGENT_TYPES,
     MetricsBuffer,
 )
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
-from gaia_grpc.client.calls.pages import pages
 from gaia_grpc.client.clock import Clock, SteadyClock
 from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.counters import MetricsCounters
@@ -50,11 +50,11 @@ class BufferOptions(TypedDict, total=False):
 
 
 @checked_api
-class MetricsApi:
+class MetricsApi(Api):
     """Calls of MetricsService, buffers and spools."""
 
     def __init__(self, connection: Connection, clock: Clock | None = None) -> None:
-        self._connection = connection
+        super().__init__(connection)
         self._clock = clock or SteadyClock()
         self._publisher: MetricsPublisher | None = None
         self._loop_end: LoopEnd | None = None
@@ -292,17 +292,14 @@ class MetricsApi:
         timeout: Seconds | None = None,
     ) -> metrics_pb2.GetAggregateResponse:
         """Reads the rolling window of one student in one app."""
-        return await self._connection.call(
-            lambda peer: peer.metrics.GetAggregate,
-            metrics_pb2.GetAggregateRequest(
-                student_id=student_id,
-                app_name=app_name,
-                timeline_id=timeline_id,
-                at_ms=at_ms,
-                consistency=consistency,
-            ),
-            timeout=timeout,
+        request = metrics_pb2.GetAggregateRequest(
+            student_id=student_id,
+            app_name=app_name,
+            timeline_id=timeline_id,
+            at_ms=at_ms,
+            consistency=consistency,
         )
+        return await self._call(lambda peer: peer.metrics.GetAggregate, request, timeout)
 
     def aggregates(
         self,
@@ -319,9 +316,7 @@ class MetricsApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(
-            self._connection, lambda peer: peer.metrics.ListAggregates, request, "aggregates"
-        )
+        return self._pages(lambda peer: peer.metrics.ListAggregates, request, "aggregates")
 
     def history(
         self,
@@ -344,7 +339,7 @@ class MetricsApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(self._connection, lambda peer: peer.metrics.GetHistory, request, "windows")
+        return self._pages(lambda peer: peer.metrics.GetHistory, request, "windows")
 
     def watch_classroom(
         self,

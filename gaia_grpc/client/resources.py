@@ -16,10 +16,10 @@ from google.protobuf.message import Message
 
 from gaia_grpc.client._failover._single_peers import call_peer, find_behind_balancers
 from gaia_grpc.client._tasks._usage import Usage, optional_usage
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._responses import offer_id
-from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection, UnaryMethod
+from gaia_grpc.client.connection import UnaryMethod
 from gaia_grpc.client.peer import Peer
 from gaia_grpc.client.streams import silence_after, watch
 from gaia_grpc.client.watches import DEFAULT_INTERVAL_S, SessionWatch, watch_sessions
@@ -54,11 +54,8 @@ def session_labels(labels: Mapping[str, str] | None) -> list[session_pb2.Label]:
 
 
 @checked_api
-class SessionsApi:
+class SessionsApi(Api):
     """Calls of SessionService: workers that are registered with the cluster."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def register(
         self,
@@ -88,9 +85,7 @@ class SessionsApi:
         )
         timeout = await self._connection._after_chores(f"session {name}", timeout)
         try:
-            return await self._connection.call(
-                lambda peer: peer.sessions.RegisterSession, request, timeout=timeout
-            )
+            return await self._call(lambda peer: peer.sessions.RegisterSession, request, timeout)
         except asyncio.CancelledError:
             if request.request_id != request_id:  # the caller does not know the id
                 self._connection.start_chore(self._give_back(request), f"session {name}")
@@ -107,11 +102,8 @@ class SessionsApi:
         self, session_id: str, *, incarnation: int = 0, timeout: Seconds | None = None
     ) -> session_pb2.HeartbeatResponse:
         """Keeps a session alive. After `FailedPreconditionError`, register it again."""
-        return await self._connection.call(
-            lambda peer: peer.sessions.Heartbeat,
-            session_pb2.HeartbeatRequest(session_id=session_id, incarnation=incarnation),
-            timeout=timeout,
-        )
+        request = session_pb2.HeartbeatRequest(session_id=session_id, incarnation=incarnation)
+        return await self._call(lambda peer: peer.sessions.Heartbeat, request, timeout)
 
     async def deregister(
         self,
@@ -122,13 +114,10 @@ class SessionsApi:
         timeout: Seconds | None = None,
     ) -> session_pb2.DeregisterSessionResponse:
         """Removes a session. Its tasks go back to the queue, and the attempts do not count."""
-        return await self._connection.call(
-            lambda peer: peer.sessions.DeregisterSession,
-            session_pb2.DeregisterSessionRequest(
-                session_id=session_id, incarnation=incarnation, request_id=request_id
-            ),
-            timeout=timeout,
+        request = session_pb2.DeregisterSessionRequest(
+            session_id=session_id, incarnation=incarnation, request_id=request_id
         )
+        return await self._call(lambda peer: peer.sessions.DeregisterSession, request, timeout)
 
     async def get(
         self,
@@ -138,11 +127,8 @@ class SessionsApi:
         timeout: Seconds | None = None,
     ) -> session_pb2.GetSessionResponse:
         """Reads one session."""
-        return await self._connection.call(
-            lambda peer: peer.sessions.GetSession,
-            session_pb2.GetSessionRequest(session_id=session_id, consistency=consistency),
-            timeout=timeout,
-        )
+        request = session_pb2.GetSessionRequest(session_id=session_id, consistency=consistency)
+        return await self._call(lambda peer: peer.sessions.GetSession, request, timeout)
 
     def list(
         self,
@@ -168,7 +154,7 @@ class SessionsApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(self._connection, lambda peer: peer.sessions.ListSessions, request, "sessions")
+        return self._pages(lambda peer: peer.sessions.ListSessions, request, "sessions")
 
     async def score(
         self,
@@ -179,13 +165,10 @@ class SessionsApi:
         timeout: Seconds | None = None,
     ) -> session_pb2.ScoreSessionsResponse:
         """Returns how well each session fits an affinity, the best first."""
-        return await self._connection.call(
-            lambda peer: peer.sessions.ScoreSessions,
-            session_pb2.ScoreSessionsRequest(
-                affinity=affinity, page_size=page_size, consistency=consistency
-            ),
-            timeout=timeout,
+        request = session_pb2.ScoreSessionsRequest(
+            affinity=affinity, page_size=page_size, consistency=consistency
         )
+        return await self._call(lambda peer: peer.sessions.ScoreSessions, request, timeout)
 
     def watch(
         self,
@@ -213,11 +196,8 @@ class SessionsApi:
 
 
 @checked_api
-class ClusterApi:
+class ClusterApi(Api):
     """Calls of ClusterService: status, log and settings."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def status(
         self, *, address: str | None = None, at_index: int = 0, timeout: Seconds | None = None
@@ -225,9 +205,7 @@ class ClusterApi:
         """Returns the status of the peer at `address`, or of any peer that answers."""
         request = cluster_pb2.GetStatusRequest(at_index=at_index)
         if address is None:
-            return await self._connection.call(
-                lambda peer: peer.cluster.GetStatus, request, timeout=timeout
-            )
+            return await self._call(lambda peer: peer.cluster.GetStatus, request, timeout)
         return await self.call_peer(address, lambda peer: peer.cluster.GetStatus, request, timeout)
 
     async def call_peer[Request: Message, Response: Message](
@@ -317,11 +295,8 @@ class ClusterApi:
         self, *, consistency: Consistency = LINEARIZABLE, timeout: Seconds | None = None
     ) -> cluster_pb2.GetSettingsResponse:
         """Reads the replicated settings."""
-        return await self._connection.call(
-            lambda peer: peer.cluster.GetSettings,
-            cluster_pb2.GetSettingsRequest(consistency=consistency),
-            timeout=timeout,
-        )
+        request = cluster_pb2.GetSettingsRequest(consistency=consistency)
+        return await self._call(lambda peer: peer.cluster.GetSettings, request, timeout)
 
     async def update_settings(
         self,
@@ -332,35 +307,26 @@ class ClusterApi:
         timeout: Seconds | None = None,
     ) -> cluster_pb2.UpdateSettingsResponse:
         """Changes all given settings, or none: `{"task.retry_base": "200ms"}`."""
-        return await self._connection.call(
-            lambda peer: peer.cluster.UpdateSettings,
-            cluster_pb2.UpdateSettingsRequest(
-                changes=[
-                    cluster_pb2.SettingChange(name=name, value=value)
-                    for name, value in sorted(changes.items())
-                ],
-                expected_version=expected_version,
-                request_id=request_id,
-            ),
-            timeout=timeout,
+        request = cluster_pb2.UpdateSettingsRequest(
+            changes=[
+                cluster_pb2.SettingChange(name=name, value=value)
+                for name, value in sorted(changes.items())
+            ],
+            expected_version=expected_version,
+            request_id=request_id,
         )
+        return await self._call(lambda peer: peer.cluster.UpdateSettings, request, timeout)
 
     async def confirm_skips(
         self, *, request_id: str = "", timeout: Seconds | None = None
     ) -> cluster_pb2.ConfirmSkipsResponse:
         """Says that the peers' clocks are right, as `gaia clock confirm` does."""
-        return await self._connection.call(
-            lambda peer: peer.cluster.ConfirmSkips,
-            cluster_pb2.ConfirmSkipsRequest(request_id=request_id),
-            timeout=timeout,
-        )
+        request = cluster_pb2.ConfirmSkipsRequest(request_id=request_id)
+        return await self._call(lambda peer: peer.cluster.ConfirmSkips, request, timeout)
 
     async def take_back_skips(
         self, *, since_ms: int = 0, request_id: str = "", timeout: Seconds | None = None
     ) -> cluster_pb2.TakeBackSkipsResponse:
         """Sets log time that is ahead back to the peers' clocks, as `gaia clock take-back` does."""
-        return await self._connection.call(
-            lambda peer: peer.cluster.TakeBackSkips,
-            cluster_pb2.TakeBackSkipsRequest(since_ms=since_ms, request_id=request_id),
-            timeout=timeout,
-        )
+        request = cluster_pb2.TakeBackSkipsRequest(since_ms=since_ms, request_id=request_id)
+        return await self._call(lambda peer: peer.cluster.TakeBackSkips, request, timeout)

@@ -5,20 +5,16 @@ from collections.abc import AsyncIterator, Sequence
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._tasks._usage import Money, micros_of
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
-from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_specs import optional_duration
 from gaia_grpc.common.usage_bounds import MOST_CAP_MICROS
 
 
 @checked_api
-class TaskPolicies:
+class TaskPolicies(Api):
     """The part of `TasksApi` for policies."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def put_policy(
         self,
@@ -64,21 +60,15 @@ class TaskPolicies:
             retention=optional_duration(retention),
             no_student_data=no_student_data,
         )
-        return await self._connection.call(
-            lambda peer: peer.tasks.PutTaskPolicy,
-            task_pb2.PutTaskPolicyRequest(policy=policy, request_id=request_id),
-            timeout=timeout,
-        )
+        request = task_pb2.PutTaskPolicyRequest(policy=policy, request_id=request_id)
+        return await self._call(lambda peer: peer.tasks.PutTaskPolicy, request, timeout)
 
     async def delete_policy(
         self, task_type: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.DeleteTaskPolicyResponse:
         """Deletes the policy of a type; raises `NotFoundError` if it has none."""
-        return await self._connection.call(
-            lambda peer: peer.tasks.DeleteTaskPolicy,
-            task_pb2.DeleteTaskPolicyRequest(task_type=task_type, request_id=request_id),
-            timeout=timeout,
-        )
+        request = task_pb2.DeleteTaskPolicyRequest(task_type=task_type, request_id=request_id)
+        return await self._call(lambda peer: peer.tasks.DeleteTaskPolicy, request, timeout)
 
     async def pause(
         self,
@@ -96,35 +86,26 @@ class TaskPolicies:
             duration=optional_duration(duration),
             request_id=request_id,
         )
-        return await self._connection.call(
-            lambda peer: peer.tasks.PauseTaskType, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.tasks.PauseTaskType, request, timeout)
 
     async def resume(
         self, task_type: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.ResumeTaskTypeResponse:
         """Ends the pause of a type; raises `NotFoundError` if it is not paused."""
         request = task_pb2.ResumeTaskTypeRequest(task_type=task_type, request_id=request_id)
-        return await self._connection.call(
-            lambda peer: peer.tasks.ResumeTaskType, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.tasks.ResumeTaskType, request, timeout)
 
     def policies(
         self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
     ) -> AsyncIterator[task_pb2.TaskPolicy]:
         """Yields all policies, in the order of their types."""
         request = task_pb2.ListTaskPoliciesRequest(page_size=page_size, consistency=consistency)
-        return pages(
-            self._connection, lambda peer: peer.tasks.ListTaskPolicies, request, "policies"
-        )
+        return self._pages(lambda peer: peer.tasks.ListTaskPolicies, request, "policies")
 
 
 @checked_api
-class LimitsApi:
+class LimitsApi(Api):
     """Limits: the rates that all workers with the same `limit` share."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def put(
         self,
@@ -155,36 +136,27 @@ class LimitsApi:
             output_tokens_per_minute=output_tokens_per_minute,
             max_running=max_running,
         )
-        return await self._connection.call(
-            lambda peer: peer.tasks.PutLimit,
-            task_pb2.PutLimitRequest(limit=limit, request_id=request_id),
-            timeout=timeout,
-        )
+        request = task_pb2.PutLimitRequest(limit=limit, request_id=request_id)
+        return await self._call(lambda peer: peer.tasks.PutLimit, request, timeout)
 
     async def delete(
         self, name: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.DeleteLimitResponse:
         """Deletes a limit; raises `FailedPreconditionError` while a live session names it."""
-        return await self._connection.call(
-            lambda peer: peer.tasks.DeleteLimit,
-            task_pb2.DeleteLimitRequest(name=name, request_id=request_id),
-            timeout=timeout,
-        )
+        request = task_pb2.DeleteLimitRequest(name=name, request_id=request_id)
+        return await self._call(lambda peer: peer.tasks.DeleteLimit, request, timeout)
 
     def list(
         self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
     ) -> AsyncIterator[task_pb2.Limit]:
         """Yields all limits with their state, in the order of their names."""
         request = task_pb2.ListLimitsRequest(page_size=page_size, consistency=consistency)
-        return pages(self._connection, lambda peer: peer.tasks.ListLimits, request, "limits")
+        return self._pages(lambda peer: peer.tasks.ListLimits, request, "limits")
 
 
 @checked_api
-class BudgetsApi:
+class BudgetsApi(Api):
     """Budgets: caps on the cost of the tasks of an account."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def put(
         self,
@@ -209,11 +181,8 @@ class BudgetsApi:
             cap_micros=micros_of("cap", cap, MOST_CAP_MICROS),
             period=optional_duration(period),
         )
-        return await self._connection.call(
-            lambda peer: peer.tasks.PutBudget,
-            task_pb2.PutBudgetRequest(budget=budget, request_id=request_id),
-            timeout=timeout,
-        )
+        request = task_pb2.PutBudgetRequest(budget=budget, request_id=request_id)
+        return await self._call(lambda peer: peer.tasks.PutBudget, request, timeout)
 
     async def correct(
         self, account: str, spent: Money, *, request_id: str = "", timeout: Seconds | None = None
@@ -224,23 +193,18 @@ class BudgetsApi:
             spent_micros=micros_of("spent", spent, MOST_CAP_MICROS),
             request_id=request_id,
         )
-        return await self._connection.call(
-            lambda peer: peer.tasks.CorrectBudget, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.tasks.CorrectBudget, request, timeout)
 
     async def delete(
         self, account: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.DeleteBudgetResponse:
         """Deletes the budget of an account; raises `NotFoundError` if it has none."""
-        return await self._connection.call(
-            lambda peer: peer.tasks.DeleteBudget,
-            task_pb2.DeleteBudgetRequest(account=account, request_id=request_id),
-            timeout=timeout,
-        )
+        request = task_pb2.DeleteBudgetRequest(account=account, request_id=request_id)
+        return await self._call(lambda peer: peer.tasks.DeleteBudget, request, timeout)
 
     def list(
         self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
     ) -> AsyncIterator[task_pb2.Budget]:
         """Yields all budgets with what they have spent, in the order of their accounts."""
         request = task_pb2.ListBudgetsRequest(page_size=page_size, consistency=consistency)
-        return pages(self._connection, lambda peer: peer.tasks.ListBudgets, request, "budgets")
+        return self._pages(lambda peer: peer.tasks.ListBudgets, request, "budgets")

@@ -8,9 +8,8 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client._classwork._watch import AnswerView, watch_answers
 from gaia_grpc.client._tasks._usage import Usage, optional_usage
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
-from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency, duration
 from gaia_grpc.errors import OutcomeUnknownError
 
@@ -27,11 +26,8 @@ class HandIn(NamedTuple):
 
 
 @checked_api
-class AnswersApi:
+class AnswersApi(Api):
     """Written answers: an app hands them in, a worker proposes a mark, the teacher decides."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     # --- apps
 
@@ -70,9 +66,7 @@ class AnswersApi:
             hold_key=hold_key,
         )
         try:
-            stored = await self._connection.call(
-                lambda peer: peer.answers.SubmitAnswer, request, timeout=timeout
-            )
+            stored = await self._call(lambda peer: peer.answers.SubmitAnswer, request, timeout)
         except OutcomeUnknownError as error:
             error.metadata = {**error.metadata, "answer_key": key}
             raise
@@ -135,7 +129,7 @@ class AnswersApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(self._connection, lambda peer: peer.answers.ListAnswers, request, "answers")
+        return self._pages(lambda peer: peer.answers.ListAnswers, request, "answers")
 
     def watch(self, classroom_id: str, question_id: str = "") -> AsyncGenerator[AnswerView]:
         """Yields all questions and the answers to one: at once, and after each change."""
@@ -181,9 +175,7 @@ class AnswersApi:
         self, request: answer_pb2.MarkAnswersRequest, ids: Sequence[str], timeout: Seconds | None
     ) -> int:
         request.answer_ids.extend([ids] if isinstance(ids, str) else ids)
-        marked = await self._connection.call(
-            lambda peer: peer.answers.MarkAnswers, request, timeout=timeout
-        )
+        marked = await self._call(lambda peer: peer.answers.MarkAnswers, request, timeout)
         return marked.changed
 
     # --- workers
@@ -195,9 +187,7 @@ class AnswersApi:
         request = answer_pb2.GetGradingWorkRequest(
             task_id=task_id, claim_token=claim_token, session_id=session_id
         )
-        return await self._connection.call(
-            lambda peer: peer.answers.GetGradingWork, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.answers.GetGradingWork, request, timeout)
 
     async def report(
         self,
@@ -220,7 +210,5 @@ class AnswersApi:
             ],
             usage=optional_usage("usage", usage),
         )
-        reported = await self._connection.call(
-            lambda peer: peer.answers.ReportMarks, request, timeout=timeout
-        )
+        reported = await self._call(lambda peer: peer.answers.ReportMarks, request, timeout)
         return reported.stored

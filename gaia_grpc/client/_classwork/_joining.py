@@ -6,8 +6,8 @@ from typing import Final
 from gaia.join.v1 import join_pb2
 
 from gaia_grpc.client._classwork._watch import read_waiting
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
-from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 
 WATCH_WAIT_S: Final = 15.0
@@ -15,11 +15,8 @@ WATCH_WAIT_S: Final = 15.0
 
 
 @checked_api
-class JoiningApi:
+class JoiningApi(Api):
     """Students join a classroom by a code. A device that has joined holds one name."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     # --- teachers
 
@@ -29,9 +26,7 @@ class JoiningApi:
         """Draws a code for 15 minutes. Its holds last for the lesson, or with `week` for 7 days."""
         stay = join_pb2.STAY_WEEK if week else join_pb2.STAY_LESSON
         request = join_pb2.OpenJoinRequest(classroom_id=classroom_id, stay=stay)
-        opened = await self._connection.call(
-            lambda peer: peer.joining.OpenJoin, request, timeout=timeout
-        )
+        opened = await self._call(lambda peer: peer.joining.OpenJoin, request, timeout)
         return opened.code
 
     async def close(
@@ -39,7 +34,7 @@ class JoiningApi:
     ) -> None:
         """Ends the code. Those who have joined stay."""
         request = join_pb2.CloseJoinRequest(classroom_id=classroom_id, request_id=request_id)
-        await self._connection.call(lambda peer: peer.joining.CloseJoin, request, timeout=timeout)
+        await self._call(lambda peer: peer.joining.CloseJoin, request, timeout)
 
     async def get(
         self,
@@ -86,9 +81,7 @@ class JoiningApi:
             everybody=everybody,
             request_id=request_id,
         )
-        answer = await self._connection.call(
-            lambda peer: peer.joining.FreeNames, request, timeout=timeout
-        )
+        answer = await self._call(lambda peer: peer.joining.FreeNames, request, timeout)
         return answer.freed
 
     async def confirm(
@@ -106,9 +99,7 @@ class JoiningApi:
         request = join_pb2.ConfirmNamesRequest(classroom_id=classroom_id, request_id=request_id)
         for each in members:
             request.names.add(student_id=each.student_id, hold_start_ms=each.hold.start_ms)
-        answer = await self._connection.call(
-            lambda peer: peer.joining.ConfirmNames, request, timeout=timeout
-        )
+        answer = await self._call(lambda peer: peer.joining.ConfirmNames, request, timeout)
         return answer.confirmed
 
     async def issue_links(
@@ -131,9 +122,7 @@ class JoiningApi:
             address=address,
             request_id=request_id,
         )
-        response = await self._connection.call(
-            lambda peer: peer.joining.IssueLinks, request, timeout=timeout
-        )
+        response = await self._call(lambda peer: peer.joining.IssueLinks, request, timeout)
         return response.issued
 
     async def links(
@@ -145,9 +134,7 @@ class JoiningApi:
     ) -> join_pb2.ListLinksResponse:
         """Reads the ids of the personal links. Only a web process can make addresses of them."""
         request = join_pb2.ListLinksRequest(classroom_id=classroom_id, consistency=consistency)
-        return await self._connection.call(
-            lambda peer: peer.joining.ListLinks, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.joining.ListLinks, request, timeout)
 
     # --- doors
 
@@ -160,18 +147,14 @@ class JoiningApi:
     ) -> join_pb2.LookUpLinkResponse:
         """Reads the student and the key of a link. Raises `NotFoundError` (NO_SUCH_LINK)."""
         request = join_pb2.LookUpLinkRequest(link_id=link_id, consistency=consistency)
-        return await self._connection.call(
-            lambda peer: peer.joining.LookUpLink, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.joining.LookUpLink, request, timeout)
 
     async def look_up(
         self, code: str, *, consistency: Consistency = LINEARIZABLE, timeout: Seconds | None = None
     ) -> join_pb2.LookUpCodeResponse:
         """Reads the classroom of a code. Raises `NotFoundError` (NO_SUCH_CODE)."""
         request = join_pb2.LookUpCodeRequest(code=code, consistency=consistency)
-        return await self._connection.call(
-            lambda peer: peer.joining.LookUpCode, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.joining.LookUpCode, request, timeout)
 
     async def take(
         self,
@@ -197,9 +180,7 @@ class JoiningApi:
             earlier_key=earlier_key,
             has_unsent_text=has_unsent_text,
         )
-        taken = await self._connection.call(
-            lambda peer: peer.joining.TakeName, request, timeout=timeout
-        )
+        taken = await self._call(lambda peer: peer.joining.TakeName, request, timeout)
         return taken.hold
 
     async def hold(
@@ -218,9 +199,7 @@ class JoiningApi:
             hold_key=hold_key,
             consistency=consistency,
         )
-        found = await self._connection.call(
-            lambda peer: peer.joining.GetHold, request, timeout=timeout
-        )
+        found = await self._call(lambda peer: peer.joining.GetHold, request, timeout)
         return found.hold
 
     async def leave(
@@ -230,15 +209,12 @@ class JoiningApi:
         request = join_pb2.LeaveNameRequest(
             classroom_id=classroom_id, student_id=student_id, hold_key=hold_key
         )
-        await self._connection.call(lambda peer: peer.joining.LeaveName, request, timeout=timeout)
+        await self._call(lambda peer: peer.joining.LeaveName, request, timeout)
 
 
 @checked_api
-class OwnClassesApi:
+class OwnClassesApi(Api):
     """Classes that a teacher makes from names. They need the setting `classroom.own_classes`."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def create(
         self,
@@ -256,9 +232,7 @@ class OwnClassesApi:
         request = join_pb2.PutOwnClassRequest(
             name=name, teacher_id=teacher_id, add_names=student_names, request_id=request_id
         )
-        made = await self._connection.call(
-            lambda peer: peer.joining.PutOwnClass, request, timeout=timeout
-        )
+        made = await self._call(lambda peer: peer.joining.PutOwnClass, request, timeout)
         return made.classroom_id
 
     async def change(
@@ -285,13 +259,11 @@ class OwnClassesApi:
         )
         for student_id, typed in sorted((names or {}).items()):
             request.names.add(student_id=student_id, name=typed)
-        await self._connection.call(lambda peer: peer.joining.PutOwnClass, request, timeout=timeout)
+        await self._call(lambda peer: peer.joining.PutOwnClass, request, timeout)
 
     async def delete(
         self, classroom_id: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> None:
         """Deletes a class with all data of its students. It can't be undone."""
         request = join_pb2.DeleteOwnClassRequest(classroom_id=classroom_id, request_id=request_id)
-        await self._connection.call(
-            lambda peer: peer.joining.DeleteOwnClass, request, timeout=timeout
-        )
+        await self._call(lambda peer: peer.joining.DeleteOwnClass, request, timeout)

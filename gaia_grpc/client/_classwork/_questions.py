@@ -4,18 +4,14 @@ from collections.abc import AsyncIterator, Sequence
 
 from gaia.answer.v1 import answer_pb2
 
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
-from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 
 
 @checked_api
-class QuestionsApi:
+class QuestionsApi(Api):
     """The questions of a classroom, to which students write answers."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def put(
         self,
@@ -59,9 +55,7 @@ class QuestionsApi:
             spelling_counts=spelling_counts,
             request_id=request_id,
         )
-        stored = await self._connection.call(
-            lambda peer: peer.answers.PutQuestion, request, timeout=timeout
-        )
+        stored = await self._call(lambda peer: peer.answers.PutQuestion, request, timeout)
         return stored.created
 
     def list(
@@ -71,9 +65,7 @@ class QuestionsApi:
         request = answer_pb2.ListQuestionsRequest(
             classroom_id=classroom_id, page_size=page_size, consistency=consistency
         )
-        return pages(
-            self._connection, lambda peer: peer.answers.ListQuestions, request, "questions"
-        )
+        return self._pages(lambda peer: peer.answers.ListQuestions, request, "questions")
 
     async def texts(
         self, classroom_id: str, *, app_name: str = "", consistency: Consistency = LINEARIZABLE
@@ -82,9 +74,7 @@ class QuestionsApi:
         request = answer_pb2.ListQuestionTextsRequest(
             classroom_id=classroom_id, app_name=app_name, consistency=consistency
         )
-        found = pages(
-            self._connection, lambda peer: peer.answers.ListQuestionTexts, request, "questions"
-        )
+        found = self._pages(lambda peer: peer.answers.ListQuestionTexts, request, "questions")
         return [each async for each in found]
 
     async def delete(
@@ -99,7 +89,5 @@ class QuestionsApi:
         request = answer_pb2.DeleteQuestionRequest(
             classroom_id=classroom_id, question_id=question_id, request_id=request_id
         )
-        deleted = await self._connection.call(
-            lambda peer: peer.answers.DeleteQuestion, request, timeout=timeout
-        )
+        deleted = await self._call(lambda peer: peer.answers.DeleteQuestion, request, timeout)
         return deleted.removed_answers

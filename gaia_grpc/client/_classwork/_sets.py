@@ -5,19 +5,15 @@ from collections.abc import AsyncGenerator, AsyncIterator, Sequence
 from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.client._classwork._watch import SetView, read_waiting, watch_sets
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
-from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.common.question_limits import MAX_IMPORTED_RESULTS
 
 
 @checked_api
-class SetsApi:
+class SetsApi(Api):
     """Sets of questions, which students answer on the page that GAIA ships."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def put(
         self,
@@ -51,9 +47,7 @@ class SetsApi:
             decimal_comma=decimal_comma,
             request_id=request_id,
         )
-        stored = await self._connection.call(
-            lambda peer: peer.answers.PutSet, request, timeout=timeout
-        )
+        stored = await self._call(lambda peer: peer.answers.PutSet, request, timeout)
         return stored.set
 
     async def get(
@@ -68,9 +62,7 @@ class SetsApi:
         request = answer_pb2.GetSetRequest(
             classroom_id=classroom_id, set_id=set_id, consistency=consistency
         )
-        return await self._connection.call(
-            lambda peer: peer.answers.GetSet, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.answers.GetSet, request, timeout)
 
     def list(
         self, classroom_id: str, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
@@ -79,7 +71,7 @@ class SetsApi:
         request = answer_pb2.ListSetsRequest(
             classroom_id=classroom_id, page_size=page_size, consistency=consistency
         )
-        return pages(self._connection, lambda peer: peer.answers.ListSets, request, "sets")
+        return self._pages(lambda peer: peer.answers.ListSets, request, "sets")
 
     async def set_state(
         self, classroom_id: str, set_id: str, state: answer_pb2.SetState.ValueType
@@ -121,9 +113,7 @@ class SetsApi:
             unreveal_question_id=unreveal,
             request_id=request_id,
         )
-        stored = await self._connection.call(
-            lambda peer: peer.answers.LeadSet, request, timeout=timeout
-        )
+        stored = await self._call(lambda peer: peer.answers.LeadSet, request, timeout)
         return stored.set
 
     async def assign(
@@ -155,9 +145,7 @@ class SetsApi:
             close_student_id=close_for,
             request_id=request_id,
         )
-        stored = await self._connection.call(
-            lambda peer: peer.answers.AssignSet, request, timeout=timeout
-        )
+        stored = await self._call(lambda peer: peer.answers.AssignSet, request, timeout)
         return stored.set
 
     def results(
@@ -185,7 +173,7 @@ class SetsApi:
             page_size=page_size,
             consistency=consistency,
         )
-        return pages(self._connection, lambda peer: peer.answers.ListResults, request, "results")
+        return self._pages(lambda peer: peer.answers.ListResults, request, "results")
 
     async def import_results(
         self,
@@ -244,9 +232,7 @@ class SetsApi:
         request = answer_pb2.DeleteSetRequest(
             classroom_id=classroom_id, set_id=set_id, request_id=request_id
         )
-        deleted = await self._connection.call(
-            lambda peer: peer.answers.DeleteSet, request, timeout=timeout
-        )
+        deleted = await self._call(lambda peer: peer.answers.DeleteSet, request, timeout)
         return deleted.removed_answers
 
     async def remove_answers(
@@ -262,9 +248,7 @@ class SetsApi:
         request = answer_pb2.RemoveAnswersRequest(
             classroom_id=classroom_id, set_id=set_id, student_id=student_id, request_id=request_id
         )
-        removed = await self._connection.call(
-            lambda peer: peer.answers.RemoveAnswers, request, timeout=timeout
-        )
+        removed = await self._call(lambda peer: peer.answers.RemoveAnswers, request, timeout)
         return removed.removed_answers
 
     def watch(
@@ -325,7 +309,5 @@ class SetsApi:
         request = answer_pb2.ReportPlacesRequest(
             reporter_id=reporter_id, places=reports, request_id=request_id
         )
-        stored = await self._connection.call(
-            lambda peer: peer.answers.ReportPlaces, request, timeout=timeout
-        )
+        stored = await self._call(lambda peer: peer.answers.ReportPlaces, request, timeout)
         return stored.was_unknown

@@ -7,9 +7,8 @@ from typing import Literal
 
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.client.calls._api import Api
 from gaia_grpc.client.calls._arguments import Seconds, checked_api
-from gaia_grpc.client.calls.pages import pages
-from gaia_grpc.client.connection import Connection
 from gaia_grpc.client.resources import LINEARIZABLE, Consistency
 from gaia_grpc.client.task_specs import new_tasks, optional_duration
 from gaia_grpc.errors import InvalidArgumentError
@@ -58,11 +57,8 @@ def missed_runs_of(word: str) -> task_pb2.MissedRuns.ValueType:
 
 
 @checked_api
-class SchedulesApi:
+class SchedulesApi(Api):
     """Schedules: each creates a task at its due times."""
-
-    def __init__(self, connection: Connection) -> None:
-        self._connection = connection
 
     async def put(
         self,
@@ -115,40 +111,32 @@ class SchedulesApi:
     ) -> task_pb2.SetSchedulePausedResponse:
         """Pauses a schedule. It does not catch up on the runs of the pause."""
         request = task_pb2.SetSchedulePausedRequest(name=name, paused=True, request_id=request_id)
-        return await self._connection.call(
-            lambda peer: peer.tasks.SetSchedulePaused, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.tasks.SetSchedulePaused, request, timeout)
 
     async def resume(
         self, name: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.SetSchedulePausedResponse:
         """Lets a paused schedule run again, from its next due time."""
         request = task_pb2.SetSchedulePausedRequest(name=name, request_id=request_id)
-        return await self._connection.call(
-            lambda peer: peer.tasks.SetSchedulePaused, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.tasks.SetSchedulePaused, request, timeout)
 
     async def trigger(
         self, name: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.TriggerScheduleResponse:
         """Creates a task now, even if the schedule is paused or its last task is unfinished."""
         request = task_pb2.TriggerScheduleRequest(name=name, request_id=request_id)
-        return await self._connection.call(
-            lambda peer: peer.tasks.TriggerSchedule, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.tasks.TriggerSchedule, request, timeout)
 
     async def delete(
         self, name: str, *, request_id: str = "", timeout: Seconds | None = None
     ) -> task_pb2.DeleteScheduleResponse:
         """Deletes a schedule, but not its tasks; raises `NotFoundError` if there is none."""
         request = task_pb2.DeleteScheduleRequest(name=name, request_id=request_id)
-        return await self._connection.call(
-            lambda peer: peer.tasks.DeleteSchedule, request, timeout=timeout
-        )
+        return await self._call(lambda peer: peer.tasks.DeleteSchedule, request, timeout)
 
     def list(
         self, *, page_size: int = 1_000, consistency: Consistency = LINEARIZABLE
     ) -> AsyncIterator[task_pb2.Schedule]:
         """Yields all schedules with their next times, in the order of their names."""
         request = task_pb2.ListSchedulesRequest(page_size=page_size, consistency=consistency)
-        return pages(self._connection, lambda peer: peer.tasks.ListSchedules, request, "schedules")
+        return self._pages(lambda peer: peer.tasks.ListSchedules, request, "schedules")
