@@ -16,22 +16,8 @@ PAGE_ITEMS = 256
 """Number of list items to fetch in one call to the loop."""
 
 
-class Portal:
+class Portal(LoopThread):
     """One running loop, for calls from other threads."""
-
-    def __init__(self) -> None:
-        self._thread = LoopThread()
-        self.loop = self._thread.loop
-
-    def run[R](self, coroutine: Coroutine[Any, Any, R]) -> R:
-        """Runs the coroutine on the loop and waits for its result. Ctrl-C cancels it.
-
-        Raises:
-            UnavailableError: the portal is closed.
-            FailedPreconditionError: the caller runs on the loop itself and would block it, or in a
-                process that was forked from the portal's.
-        """
-        return self._thread.run(coroutine)
 
     def call[R](self, function: Callable[[], R]) -> R:
         """Runs a plain function on the loop, for objects that are bound to it."""
@@ -40,10 +26,6 @@ class Portal:
             return function()
 
         return self.run(there())
-
-    def stop(self) -> None:
-        """Cancels all tasks on the loop and ends the thread; idempotent."""
-        self._thread.stop()
 
 
 class Facade[Inner]:

@@ -8,7 +8,7 @@ import concurrent.futures
 import sys
 import threading
 from collections.abc import Callable, Coroutine
-from typing import Any, Protocol
+from typing import Any
 
 from gaia_grpc.client.process._exits import after_exit_handlers, at_end_of_child
 from gaia_grpc.client.process._gevent import (
@@ -36,7 +36,13 @@ class LoopCalls:
         self.is_stopped = False
 
     def run[R](self, coroutine: Coroutine[Any, Any, R]) -> R:
-        """See `Portal.run`."""
+        """Runs the coroutine on the loop and waits for its result. Ctrl-C cancels it.
+
+        Raises:
+            UnavailableError: the loop has stopped.
+            FailedPreconditionError: the caller runs on the loop itself and would block it, or in a
+                process that was forked from the loop's.
+        """
         # Not `run_coroutine_threadsafe`: Ctrl-C may come before it returns the future to cancel.
         waiting: concurrent.futures.Future[R] = concurrent.futures.Future()
         try:
@@ -157,17 +163,7 @@ class LoopThread(LoopCalls):
                 self._thread.join()
 
 
-class ClientThread(Protocol):
-    """A `LoopThread`, or the `Portal` around one."""
-
-    loop: Loop
-
-    def run[R](self, coroutine: Coroutine[Any, Any, R]) -> R: ...
-
-    def stop(self) -> None: ...
-
-
-def close_and_stop(thread: ClientThread, close: Callable[[], Coroutine[Any, Any, None]]) -> None:
+def close_and_stop(thread: LoopThread, close: Callable[[], Coroutine[Any, Any, None]]) -> None:
     """Closes a client on its loop and ends the thread, unless the program's end has done so."""
     try:
         if not thread.loop.is_closed():
