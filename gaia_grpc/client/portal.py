@@ -6,7 +6,6 @@ and documentation come from the asyncio class.
 
 import functools
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
-from types import TracebackType
 from typing import Any, Concatenate, Self
 
 from gaia_grpc.client.process._loop_thread import LoopThread
@@ -45,12 +44,7 @@ class Closing[Inner](Facade[Inner]):
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        trace: TracebackType | None,
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         if not is_forked():  # it is still the parent's
             self.close()
 
