@@ -9,7 +9,7 @@ import typer
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.ask import ask, ask_all
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.connect import run_connected
 from gaia_grpc.cli.durations import parse_duration
 from gaia_grpc.cli.follow import follow
 from gaia_grpc.cli.options import (
@@ -19,7 +19,6 @@ from gaia_grpc.cli.options import (
     JsonOption,
     LimitOption,
     TimeoutOption,
-    run_async,
 )
 from gaia_grpc.cli.output import (
     ListByDefault,
@@ -357,12 +356,7 @@ def wait_for_task(
 
     Ctrl-C and --timeout stop the waiting, not the task.
     """
-
-    async def wait() -> task_pb2.Task:
-        async with connect(cluster) as client:
-            return await client.tasks.wait(task_id, timeout=timeout)
-
-    task = run_async(wait())
+    task = run_connected(cluster, lambda client: client.tasks.wait(task_id, timeout=timeout))
     if json_output:
         print_json(task)
     result = result_of(task)

@@ -12,7 +12,7 @@ import typer
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.ask import ask
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.connect import connect, run_connected
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption, run_async
 from gaia_grpc.cli.output import (
     LOG_TIME,
@@ -97,7 +97,7 @@ def list_dead(
     """
     selection = _Selection(task_type or "", error_type or "", _parse_cause(cause))
     if by_cause:
-        _show_causes(run_async(_find_causes(cluster, selection)), limit, json_output)
+        _show_causes(_find_causes(cluster, selection), limit, json_output)
         return
     dead = run_async(_find_dead_letters(cluster, selection, limit + 1))
     if json_output:
@@ -108,7 +108,7 @@ def list_dead(
         print_note(f"showing {limit:,}, more exist: --limit N or --type, --error-type, --cause")
     if len(dead) > 1:
         print()
-        _show_causes(run_async(_find_causes(cluster, selection)), CAUSES_BELOW_TASKS, False)
+        _show_causes(_find_causes(cluster, selection), CAUSES_BELOW_TASKS, False)
 
 
 def _show_causes(groups: Sequence[FailureGroup], limit: int, json_output: bool) -> None:
@@ -292,9 +292,8 @@ async def _find_dead_letters(cluster: str, selection: _Selection, most: int) -> 
     return found
 
 
-async def _find_causes(cluster: str, selection: _Selection) -> list[FailureGroup]:
-    async with connect(cluster) as client:
-        return await group_failures(selection.tasks(client))
+def _find_causes(cluster: str, selection: _Selection) -> list[FailureGroup]:
+    return run_connected(cluster, lambda client: group_failures(selection.tasks(client)))
 
 
 async def _requeue(

@@ -9,13 +9,12 @@ import typer
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.cli.ask import ask
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.connect import run_connected
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
     JsonOption,
     TimeoutOption,
-    run_async,
 )
 from gaia_grpc.cli.output import print_result
 from gaia_grpc.client._tasks import _dialogs
@@ -77,12 +76,9 @@ def ask_flow(
         message_id=message_id or uuid.uuid4().hex,
         value=_encoded(value),
     )
-
-    async def send() -> task_pb2.AskResponse:
-        async with connect(cluster) as client:
-            return await _dialogs.ask(client.connection, request, timeout)
-
-    answer = run_async(send())
+    answer = run_connected(
+        cluster, lambda client: _dialogs.ask(client.connection, request, timeout)
+    )
     print_result(answer, json_output, answer.reply_task_id)
 
 

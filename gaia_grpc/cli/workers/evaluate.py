@@ -5,7 +5,7 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.connect import run_connected
 from gaia_grpc.cli.encoding_option import offering_encoding
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import print_note, print_plain_json, print_table, printable
@@ -37,13 +37,8 @@ def read_marks(
     path: Path | None, cluster: str, classrooms: Sequence[str], encoding: str
 ) -> list[Exercise]:
     """Reads the marked answers of a file, or else of classrooms; prints what is left out."""
-
-    async def fetch() -> tuple[list[Exercise], list[str]]:
-        async with connect(cluster) as client:
-            return await fetch_taught(client, classrooms)
-
     if path is None:
-        exercises, notes = run_async(fetch())
+        exercises, notes = run_connected(cluster, lambda client: fetch_taught(client, classrooms))
     else:
         with offering_encoding():
             exercises, notes = read_taught(path, encoding) or read_exercises(path, encoding)
