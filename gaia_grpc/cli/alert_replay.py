@@ -9,7 +9,7 @@ from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.durations import parse_duration
-from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, TimelineOption
 from gaia_grpc.cli.output import (
     LOG_TIME,
     counted,
@@ -36,12 +36,7 @@ def replay_alerts(
         list[str] | None,
         typer.Option("--set", metavar="NAME=VALUE", help="A setting to try; repeatable."),
     ] = None,
-    timeline: Annotated[
-        str,
-        typer.Option(
-            "--timeline", help="Use the data of this demo or replay instead of live data."
-        ),
-    ] = "",
+    timeline: TimelineOption = "",
     cluster: ClusterOption = DEFAULT_CLUSTER,
     json_output: JsonOption = False,
 ) -> None:

@@ -15,6 +15,7 @@ from gaia_grpc.cli.options import (
     ClusterOption,
     JsonOption,
     LimitOption,
+    TimelineOption,
     run_async,
 )
 from gaia_grpc.cli.output import (
@@ -41,10 +42,6 @@ app.command("replay")(replay_alerts)
 
 ClassroomOption = Annotated[str, typer.Option("--classroom", help="Only for this classroom.")]
 StudentOption = Annotated[str, typer.Option("--student", help="Only for this student.")]
-TimelineOption = Annotated[
-    str,
-    typer.Option("--timeline", help="Use the data of this demo or replay instead of live data."),
-]
 AlertArgument = Annotated[str, typer.Argument(metavar="ALERT_ID")]
 TeacherOption = Annotated[
     str,

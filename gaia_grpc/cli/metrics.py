@@ -13,6 +13,7 @@ from gaia_grpc.cli.options import (
     ClusterOption,
     JsonOption,
     LimitOption,
+    TimelineOption,
     run_async,
 )
 from gaia_grpc.cli.output import (
@@ -25,10 +26,6 @@ from gaia_grpc.cli.output import (
 
 app = typer.Typer(cls=ListByDefault)
 
-TimelineOption = Annotated[
-    str,
-    typer.Option("--timeline", help="Use the data of this demo or replay instead of live data."),
-]
 ClassroomArgument = Annotated[str, typer.Argument(metavar="CLASSROOM_ID")]
 FIGURES = ("METRIC", "COUNT", "SUM", "MEAN", "MIN", "MAX", "P50", "P95")
 StudentArgument = Annotated[str, typer.Argument(metavar="STUDENT_ID")]

@@ -52,6 +52,14 @@ TransportOption = Annotated[
         "grpcio for clients, and nghttp2 between peers if it is installed.",
     ),
 ]
+TimelineOption = Annotated[
+    str,
+    typer.Option("--timeline", help="Use the data of this demo or replay instead of live data."),
+]
+SettingsOption = Annotated[
+    list[str] | None,
+    typer.Option("--set", metavar="KEY=VALUE", help="Setting of a new cluster; repeatable."),
+]
 JsonOption = Annotated[bool, typer.Option("--json", help="Print JSON instead of a table.")]
 TimeoutOption = Annotated[float, typer.Option("--timeout", min=0.1, help="Seconds to wait.")]
 LimitOption = Annotated[

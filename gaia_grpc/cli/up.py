@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 
 import typer
 
-from gaia_grpc.cli.options import TransportOption, parse_pairs, use_transport
+from gaia_grpc.cli.options import SettingsOption, TransportOption, parse_pairs, use_transport
 from gaia_grpc.cli.output import counted
 from gaia_grpc.cli.secure.credentials import use_none
 from gaia_grpc.cli.secure.secret_output import protect_output
@@ -25,10 +25,6 @@ Peers = Annotated[int, typer.Option("--peers", help="How many peers: 1, 3, 5 or 
 Engine = Annotated[
     Literal["raft", "jetstream"] | None,
     typer.Option("--engine", help="jetstream also starts three NATS servers, which keep the log."),
-]
-Settings = Annotated[
-    list[str] | None,
-    typer.Option("--set", metavar="KEY=VALUE", help="Setting of a new cluster; repeatable."),
 ]
 MetricsPort = Annotated[
     int, typer.Option("--metrics-port", help="Port of n1's metrics endpoint; n2 has the next one.")
@@ -102,7 +98,7 @@ def up(
     room_address: RoomAddress = "",
     no_grader: NoGrader = False,
     metrics_port: MetricsPort = 0,
-    settings: Settings = None,
+    settings: SettingsOption = None,
     restart: Restart = False,
     secure: Secure = False,
     engine: Engine = None,
