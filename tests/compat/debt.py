@@ -24,7 +24,6 @@ READERS_OF_STORED_DATA = (
     "gaia_grpc/client/_typed/values/",
     "gaia_grpc/client/_typed/waits/_children.py",
     "gaia_grpc/client/_typed/_status.py",
-    "gaia_grpc/cli/init/adoption.py",
     "gaia_grpc/files/people.py",
     "protos/gaia/command/",
 )

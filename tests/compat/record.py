@@ -60,8 +60,7 @@ To record a release:
     python -m tests.compat.record 0.13.0    # the version; takes some minutes, and writes about 3 MB
     make proto-image                        # the contracts that `buf breaking` compares with
 
-4. Add the hashes of changed systemd units to `RELEASED_UNITS` in gaia_grpc/cli/init/adoption.py.
-5. Retire the previous floor, in one commit. Set `SERVED_LEVEL` in gaia_grpc/common/levels.py to
+4. Retire the previous floor, in one commit. Set `SERVED_LEVEL` in gaia_grpc/common/levels.py to
    the level of this release. `python -m tests.compat.debt` then lists the gates, comments and
    archives that must go; delete them with their tests and their words in the manual. Empty
    `ANNOUNCED` in test_python_api.py, and name the new floor in docs/operators/upgrade.md. The

@@ -8,7 +8,7 @@ questions.py     asks for them in a terminal
 steps.py         the order of all steps
 checks.py        finds ordinary mistakes before anything is changed
 clock.py         warns of a clock that is plainly wrong
-adoption.py      recognizes the files of a machine that was set up by hand
+adoption.py      finds the programs of a machine that was set up by hand
 machine.py       paths, folders and files; keeps the operator's edits; prints each step
 files.py         the content of those files, from deploy/systemd
 installed.py     reads the units with the operator's edits

@@ -39,10 +39,22 @@ def adopt(machine):
     return done.said, tomllib.loads((machine.root / "etc/gaia/peer.toml").read_text())
 
 
+def adopt_and_take_new_files(machine):
+    """Takes the upgrade step of the changelog."""
+    said, _ = adopt(machine)
+    offered = list(machine.root.rglob("*.new"))
+    assert said.count("has your edits") == len(offered) > 0
+    for new in offered:
+        new.replace(new.with_suffix(""))
+    said_again, options = adopt(machine)
+    assert "recovery key" not in said
+    return said_again, options
+
+
 def test_the_first_machine_gets_todays_files_and_no_key(machines):
     machine = machines[0]
     set_up_by_hand(machine, variables=True)
-    said, options = adopt(machine)
+    said, options = adopt_and_take_new_files(machine)
     assert (options["bootstrap"], "has your edits" in said, "recovery key" in said) == (False,) * 3
     units = machine.root / "etc/systemd/system"
     assert "--also" in (units / "gaia-backup.service").read_text()
@@ -54,7 +66,7 @@ def test_the_first_machine_gets_todays_files_and_no_key(machines):
 def test_a_joined_machine_keeps_its_name_and_gets_no_pages(machines):
     machine = machines[0]
     set_up_by_hand(machine, joined=True)
-    _, options = adopt(machine)
+    _, options = adopt_and_take_new_files(machine)
     assert (options["node_id"], options["secure"], "join_token" in options) == ("n3", True, False)
     assert {each.name for each in (machine.root / "etc/gaia").iterdir()} == {
         "peer.toml",
