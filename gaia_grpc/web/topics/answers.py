@@ -1,9 +1,8 @@
 """The questions of a class, the written answers to one, and what a teacher does with them."""
 
 import asyncio
-from collections.abc import Mapping
 from contextlib import aclosing
-from typing import Any, ClassVar
+from typing import Any
 
 from gaia.answer.v1.answer_pb2 import WatchAnswersRequest
 
@@ -22,12 +21,9 @@ ROSTER_INTERVAL_S = 30.0
 class AnswersFeed(Feed):
     """`questions` has all of the class, with their counts. `answers` has those to one question."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {
-        "questions": Shape.LIST,
-        "answers": Shape.LIST,
-        "classroom": Shape.ONE,
-        "names": Shape.BY_KEY,
-    }
+    sections = frozendict(
+        questions=Shape.LIST, answers=Shape.LIST, classroom=Shape.ONE, names=Shape.BY_KEY
+    )
 
     def __init__(self, client: Client, classroom_id: str, question_id: str, names: Names) -> None:
         super().__init__()

@@ -8,9 +8,7 @@ Fields on the socket:
 At most 200 apps are counted.
 """
 
-from collections.abc import Mapping
 from dataclasses import asdict
-from typing import ClassVar
 
 from gaia_grpc.web.doors.arrivals import Arrivals
 from gaia_grpc.web.feeds import Feed, Shape, repeat
@@ -21,7 +19,7 @@ LOOK_INTERVAL_S = 1.0
 class ArrivalsFeed(Feed):
     """`apps` has `count` and `last_ms` for each outcome of each app, since the time `since_ms`."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {"apps": Shape.LIST, "since_ms": Shape.ONE}
+    sections = frozendict(apps=Shape.LIST, since_ms=Shape.ONE)
 
     def __init__(self, arrivals: Arrivals) -> None:
         super().__init__()

@@ -1,8 +1,5 @@
 """All classes, or those of one teacher, and whether they have a lesson now."""
 
-from collections.abc import Mapping
-from typing import ClassVar
-
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import LOCAL, Client
@@ -29,12 +26,9 @@ class ClassroomsFeed(Feed):
     """Classes in the order of their ids. `active` names those of one teacher that have a lesson,
     and measurements in the window. `allowed` says what teachers may make."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {
-        "classrooms": Shape.LIST,
-        "active": Shape.LIST,
-        "names": Shape.BY_KEY,
-        "allowed": Shape.ONE,
-    }
+    sections = frozendict(
+        classrooms=Shape.LIST, active=Shape.LIST, names=Shape.BY_KEY, allowed=Shape.ONE
+    )
 
     def __init__(self, client: Client, teacher_id: str, names: Names) -> None:
         super().__init__()

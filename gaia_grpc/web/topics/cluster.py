@@ -9,7 +9,7 @@ import asyncio
 import time
 from collections.abc import Mapping
 from contextlib import suppress
-from typing import Any, ClassVar
+from typing import Any
 
 from gaia.cluster.v1 import cluster_pb2
 from gaia.task.v1 import task_pb2
@@ -34,7 +34,7 @@ class PeersFeed(Feed):
     its data is that of the leader.
     """
 
-    sections: ClassVar[Mapping[str, Shape]] = {"peers": Shape.BY_KEY}
+    sections = frozendict(peers=Shape.BY_KEY)
 
     def __init__(self, client: Client) -> None:
         super().__init__()
@@ -90,12 +90,7 @@ class ClusterFeed(PeersFeed):
     `events` what happened. Readers drop what is older than an hour.
     """
 
-    sections: ClassVar[Mapping[str, Shape]] = {
-        "peers": Shape.BY_KEY,
-        "queue": Shape.ONE,
-        "hour": Shape.LIST,
-        "events": Shape.LIST,
-    }
+    sections = frozendict(peers=Shape.BY_KEY, queue=Shape.ONE, hour=Shape.LIST, events=Shape.LIST)
 
     def __init__(self, client: Client) -> None:
         super().__init__(client)

@@ -1,8 +1,5 @@
 """All AI sessions that the cluster knows."""
 
-from collections.abc import Mapping
-from typing import ClassVar
-
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.web.feeds import Feed, Shape, repeat_sparingly
 from gaia_grpc.web.json_form import plain
@@ -13,7 +10,7 @@ POLL_INTERVAL_S = 1.0
 class SessionsFeed(Feed):
     """`sessions` in the order of their ids."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {"sessions": Shape.LIST}
+    sections = frozendict(sessions=Shape.LIST)
 
     def __init__(self, client: Client) -> None:
         super().__init__()

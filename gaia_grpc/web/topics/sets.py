@@ -4,7 +4,7 @@ import asyncio
 from abc import abstractmethod
 from collections.abc import Collection, Mapping
 from contextlib import aclosing, suppress
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, NamedTuple
 
 from gaia.answer.v1 import answer_pb2
 from gaia.classroom.v1 import classroom_pb2
@@ -137,16 +137,16 @@ class SetFeed(SetWatch):
     `results` has what the deleted answers to one watched set have left.
     """
 
-    sections: ClassVar[Mapping[str, Shape]] = {
-        "classroom": Shape.ONE,
-        "names": Shape.BY_KEY,
-        "join": Shape.ONE,
-        "presence": Shape.BY_KEY,
-        "sets": Shape.LIST,
-        "questions": Shape.LIST,
-        "answers": Shape.LIST,
-        "results": Shape.LIST,
-    }
+    sections = frozendict(
+        classroom=Shape.ONE,
+        names=Shape.BY_KEY,
+        join=Shape.ONE,
+        presence=Shape.BY_KEY,
+        sets=Shape.LIST,
+        questions=Shape.LIST,
+        answers=Shape.LIST,
+        results=Shape.LIST,
+    )
 
     def __init__(
         self, client: Client, classroom_id: str, set_id: str, clock: LogClock, names: Names

@@ -1,8 +1,5 @@
 """The interventions for one student, in any class that the visitor may see."""
 
-from collections.abc import Mapping
-from typing import ClassVar
-
 from gaia_grpc.client import LOCAL, Client
 from gaia_grpc.web.feeds import Feed, Shape, repeat
 from gaia_grpc.web.json_form import plain
@@ -14,7 +11,7 @@ MOST_VISITS = 10
 class StudentFeed(Feed):
     """`visits` has the student's newest interventions."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {"visits": Shape.LIST}
+    sections = frozendict(visits=Shape.LIST)
 
     def __init__(self, client: Client, student_id: str) -> None:
         super().__init__()

@@ -6,9 +6,7 @@ Fields on the socket:
   `no_worker`, `paused_limit`, or empty.
 """
 
-from collections.abc import Mapping
 from contextlib import suppress
-from typing import ClassVar
 
 from gaia.task.v1 import task_pb2
 
@@ -30,7 +28,7 @@ UNFIT = {
 class WaitingFeed(Feed):
     """`reasons` has what `reason_of` says of the oldest task of the types that waited longest."""
 
-    sections: ClassVar[Mapping[str, Shape]] = {"reasons": Shape.BY_KEY}
+    sections = frozendict(reasons=Shape.BY_KEY)
 
     def __init__(self, client: Client) -> None:
         super().__init__()
