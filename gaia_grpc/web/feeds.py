@@ -16,6 +16,7 @@ from typing import Any, ClassVar, NamedTuple, NoReturn, cast
 
 import structlog
 
+from gaia_grpc.client import Client
 from gaia_grpc.errors import (
     GaiaError,
     OutcomeUnknownError,
@@ -188,6 +189,27 @@ class Feeds:
         for each in list(self._open.items()):
             self._forget(*each)
         await asyncio.gather(*tasks, return_exceptions=True)
+
+
+class PolledFeed(Feed):
+    """A feed that reads all its records again after each interval."""
+
+    interval_s: ClassVar[float]
+    may_be_large: ClassVar[bool] = False
+    """Whether a long read gets a long pause."""
+
+    def __init__(self, client: Client) -> None:
+        super().__init__()
+        self._client = client
+
+    async def run(self) -> None:
+        if self.may_be_large:
+            await repeat_sparingly(self.interval_s, self._read)
+        else:
+            await repeat(self.interval_s, self._read)
+
+    @abstractmethod
+    async def _read(self) -> None: ...
 
 
 async def repeat(interval_s: float, *reads: Callable[[], Awaitable[None]]) -> NoReturn:

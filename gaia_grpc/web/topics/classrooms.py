@@ -3,13 +3,12 @@
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.client import LOCAL, Client
-from gaia_grpc.web.feeds import Feed, Shape, repeat
+from gaia_grpc.web.feeds import PolledFeed, Shape
 from gaia_grpc.web.json_form import plain
 from gaia_grpc.web.signin.names import Names
 from gaia_grpc.web.topics.lessons import is_running, read_latest
 from gaia_grpc.web.topics.own_classes import read_join
 
-POLL_INTERVAL_S = 5.0
 MOST_CLASSROOMS = 1_000
 WINDOWS_READ = 10
 """The first student alone may be silent in a lesson."""
@@ -22,22 +21,19 @@ async def closed_schools(client: Client) -> set[str]:
     }
 
 
-class ClassroomsFeed(Feed):
+class ClassroomsFeed(PolledFeed):
     """Classes in the order of their ids. `active` names those of one teacher that have a lesson,
     and measurements in the window. `allowed` says what teachers may make."""
 
     sections = frozendict(
         classrooms=Shape.LIST, active=Shape.LIST, names=Shape.BY_KEY, allowed=Shape.ONE
     )
+    interval_s = 5.0
 
     def __init__(self, client: Client, teacher_id: str, names: Names) -> None:
-        super().__init__()
+        super().__init__(client)
         self._names = names
-        self._client = client
         self._teacher_id = teacher_id
-
-    async def run(self) -> None:
-        await repeat(POLL_INTERVAL_S, self._read)
 
     async def _read(self) -> None:
         found = {}

@@ -1,25 +1,21 @@
 """The interventions for one student, in any class that the visitor may see."""
 
 from gaia_grpc.client import LOCAL, Client
-from gaia_grpc.web.feeds import Feed, Shape, repeat
+from gaia_grpc.web.feeds import PolledFeed, Shape
 from gaia_grpc.web.json_form import plain
 
-POLL_INTERVAL_S = 30.0
 MOST_VISITS = 10
 
 
-class StudentFeed(Feed):
+class StudentFeed(PolledFeed):
     """`visits` has the student's newest interventions."""
 
     sections = frozendict(visits=Shape.LIST)
+    interval_s = 30.0
 
     def __init__(self, client: Client, student_id: str) -> None:
-        super().__init__()
-        self._client = client
+        super().__init__(client)
         self._student_id = student_id
-
-    async def run(self) -> None:
-        await repeat(POLL_INTERVAL_S, self._read)
 
     async def _read(self) -> None:
         found = {}

@@ -10,11 +10,10 @@ from contextlib import suppress
 
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.client import LOCAL, Client
+from gaia_grpc.client import LOCAL
 from gaia_grpc.errors import NotFoundError
-from gaia_grpc.web.feeds import Feed, Shape, repeat_sparingly
+from gaia_grpc.web.feeds import PolledFeed, Shape
 
-POLL_INTERVAL_S = 5.0
 MOST_TYPES = 20
 MOST_SESSIONS = 1_000
 UNFIT = {
@@ -25,17 +24,12 @@ UNFIT = {
 """A session with one of these is no worker for the task."""
 
 
-class WaitingFeed(Feed):
+class WaitingFeed(PolledFeed):
     """`reasons` has what `reason_of` says of the oldest task of the types that waited longest."""
 
     sections = frozendict(reasons=Shape.BY_KEY)
-
-    def __init__(self, client: Client) -> None:
-        super().__init__()
-        self._client = client
-
-    async def run(self) -> None:
-        await repeat_sparingly(POLL_INTERVAL_S, self._read)
+    interval_s = 5.0
+    may_be_large = True
 
     async def _read(self) -> None:
         stats = await self._client.tasks.stats(by_type=True, consistency=LOCAL)
