@@ -7,7 +7,7 @@ a burst may raise a pattern's alert.
 """
 
 import random
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -103,10 +103,7 @@ class ClassPlan:
 
     def accepted_totals(self) -> dict[tuple[str, str], int]:
         """Counts the measurements of each student in each app."""
-        counts: dict[tuple[str, str], int] = defaultdict(int)
-        for each in self.measurements:
-            counts[each.student_id, each.app_name] += 1
-        return dict(counts)
+        return Counter((each.student_id, each.app_name) for each in self.measurements)
 
 
 def to_micro(value: float) -> int:

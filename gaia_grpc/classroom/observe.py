@@ -24,7 +24,6 @@ class Progress:
     metrics_acknowledged: int = 0
     tasks_completed: int = 0
     leader: str = ""
-    term: int = 0
     peers_up: int = 0
     peers: int = 0
     failovers: int = 0
@@ -114,4 +113,4 @@ class LeaderMonitor:
             progress.failovers += 1
             progress.tell(f"{leader.node_id} was elected leader (term {leader.term})")
         self._seen = now
-        progress.leader, progress.term = leader.node_id, leader.term
+        progress.leader = leader.node_id

@@ -55,11 +55,7 @@ class Desk:
 
     def totals(self) -> MetricsCounters:
         """Adds up the counters of all buffers."""
-        total = MetricsCounters()
-        for buffer in self.buffers.values():
-            for name in MetricsCounters.__slots__:
-                setattr(total, name, getattr(total, name) + getattr(buffer.counters, name))
-        return total
+        return MetricsCounters.total(buffer.counters for buffer in self.buffers.values())
 
 
 async def attend(desk: Desk, student_id: str) -> None:
