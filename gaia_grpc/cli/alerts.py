@@ -26,6 +26,7 @@ from gaia_grpc.cli.output import (
     print_cut_off,
     print_json,
     print_note,
+    print_page,
     print_result,
     print_table,
 )
@@ -247,10 +248,9 @@ def list_interventions(
     found = ask_all(
         cluster, lambda peer: peer.alerts.ListInterventions, request, "interventions", limit
     )
-    if json_output:
-        print_json(found)
-        return
-    print_table(
+    print_page(
+        found,
+        json_output,
         ("INTERVENTION", "STUDENT", "TEACHER", "KIND", "ALERT", "BEFORE", "AFTER", "NOTE"),
         (
             (
@@ -266,8 +266,8 @@ def list_interventions(
             for each in found.interventions
         ),
         "no interventions",
+        " or --student, --alert",
     )
-    print_cut_off(found, len(found.interventions), " or --student, --alert")
 
 
 @app.command("resolve")

@@ -10,8 +10,8 @@ from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, Li
 from gaia_grpc.cli.output import (
     LOG_TIME,
     ListByDefault,
-    print_cut_off,
     print_json,
+    print_page,
     print_table,
     time_text,
 )
@@ -29,10 +29,9 @@ def list_locks(
     """List the locks that are held, by name."""
     request = lock_pb2.ListLocksRequest(holder=holder)
     found = ask_all(cluster, lambda peer: peer.locks.ListLocks, request, "locks", limit)
-    if json_output:
-        print_json(found)
-        return
-    print_table(
+    print_page(
+        found,
+        json_output,
         ("LOCK", "HOLDER", "TOKEN", "WAITING", "LEASE", f"LEASE ENDS ({LOG_TIME}, UTC)"),
         (
             (
@@ -46,8 +45,8 @@ def list_locks(
             for lock in found.locks
         ),
         "no locks are held",
+        " or --holder",
     )
-    print_cut_off(found, len(found.locks), " or --holder")
 
 
 @app.command("get")

@@ -103,6 +103,32 @@ def _print_records(
                 print(((" " * len(head) if place else head) + part).rstrip())
 
 
+def print_row(
+    message: Message, json_output: bool, columns: Sequence[str], row: Sequence[object]
+) -> None:
+    """Prints the message for `--json`, and otherwise its row as a table."""
+    if json_output:
+        print_json(message)
+    else:
+        print_table(columns, [row], "")
+
+
+def print_page(
+    response: Message,
+    json_output: bool,
+    columns: Sequence[str],
+    rows: Iterable[Sequence[object]],
+    empty: str,
+    narrower: str = "",
+) -> None:
+    """Prints a list's response for `--json`, and otherwise a table and whether it is cut off."""
+    if json_output:
+        print_json(response)
+    else:
+        print_table(columns, shown := list(rows), empty)
+        print_cut_off(response, len(shown), narrower)
+
+
 def print_cut_off(response: Any, shown: int, narrower: str) -> None:
     """Notes that a list has more than the `shown` items, and the options that show them."""
     if response.next_page_token:

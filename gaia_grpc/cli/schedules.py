@@ -10,11 +10,10 @@ from gaia_grpc.cli.durations import duration_text, parse_duration
 from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, LimitOption
 from gaia_grpc.cli.output import (
     ListByDefault,
-    print_cut_off,
-    print_json,
     print_note,
+    print_page,
     print_result,
-    print_table,
+    print_row,
     time_text,
 )
 from gaia_grpc.cli.tasks import options as task_options
@@ -35,11 +34,7 @@ def list_schedules(
     """List the schedules with their next times."""
     request = task_pb2.ListSchedulesRequest()
     found = ask_all(cluster, lambda peer: peer.tasks.ListSchedules, request, "schedules", limit)
-    if json_output:
-        print_json(found)
-        return
-    print_table(COLUMNS, map(_cells, found.schedules), "no schedules")
-    print_cut_off(found, len(found.schedules), "")
+    print_page(found, json_output, COLUMNS, map(_cells, found.schedules), "no schedules")
 
 
 @app.command("put")
@@ -138,10 +133,7 @@ def delete_schedule(
 
 
 def _show(schedule: task_pb2.Schedule, json_output: bool) -> None:
-    if json_output:
-        print_json(schedule)
-    else:
-        print_table(COLUMNS, [_cells(schedule)], "")
+    print_row(schedule, json_output, COLUMNS, _cells(schedule))
 
 
 def _cells(schedule: task_pb2.Schedule) -> tuple[object, ...]:

@@ -21,11 +21,10 @@ from gaia_grpc.cli.options import (
 from gaia_grpc.cli.output import (
     LOG_TIME,
     ListByDefault,
-    print_cut_off,
-    print_json,
+    print_page,
     print_plain_json,
     print_result,
-    print_table,
+    print_row,
     time_text,
 )
 from gaia_grpc.cli.schools.move import move_school
@@ -51,15 +50,13 @@ def list_schools(
     """List the schools of this cell (cluster), including those that have left it."""
     request = ListSchoolsRequest()
     found = ask_all(cluster, lambda peer: peer.schools.ListSchools, request, "schools", limit)
-    if json_output:
-        print_json(found)
-        return
-    print_table(
+    print_page(
+        found,
+        json_output,
         ("SCHOOL", "STATE", f"SINCE ({LOG_TIME}, UTC)"),
         ((each.school_id, _state(each), time_text(each.update_time)) for each in found.schools),
         "this cell has no schools",
     )
-    print_cut_off(found, len(found.schools), "")
 
 
 @app.command()
@@ -98,11 +95,8 @@ def find(
 ) -> None:
     """Show the cell of a school, and its addresses."""
     cell = with_client(cluster, lambda client: client.schools.find(school))
-    if json_output:
-        print_json(cell)
-        return
     row = (cell.cell_id or "-", "yes" if cell.reachable else "no", ",".join(cell.client_addresses))
-    print_table(("CELL", "ANSWERS", "ADDRESSES"), [row], "")
+    print_row(cell, json_output, ("CELL", "ANSWERS", "ADDRESSES"), row)
 
 
 @app.command()

@@ -15,6 +15,7 @@ from gaia_grpc.cli.output import (
     print_json,
     print_note,
     print_result,
+    print_row,
     print_table,
     printable,
 )
@@ -111,10 +112,7 @@ def put_policy(
         policy.MergeFrom(_stored_policy(cluster, task_type))
     request = task_pb2.PutTaskPolicyRequest(policy=policy)
     put = ask(cluster, lambda peer: peer.tasks.PutTaskPolicy, request).policy
-    if json_output:
-        print_json(put)
-    else:
-        print_table(COLUMNS, [_cells(put)], "")
+    print_row(put, json_output, COLUMNS, _cells(put))
 
 
 def _stored_policy(cluster: str, task_type: str) -> task_pb2.TaskPolicy:

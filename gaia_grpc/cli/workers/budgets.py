@@ -13,10 +13,9 @@ from gaia_grpc.cli.output import (
     LOG_TIME,
     ListByDefault,
     money_text,
-    print_cut_off,
-    print_json,
+    print_page,
     print_result,
-    print_table,
+    print_row,
     time_text,
 )
 from gaia_grpc.common.usage_bounds import MICROS, MOST_BUDGETS, MOST_CAP_MICROS
@@ -37,11 +36,7 @@ def list_budgets(
 ) -> None:
     """List the budgets by account, with what they have spent in this period."""
     found = _read(cluster, limit)
-    if json_output:
-        print_json(found)
-        return
-    print_table(COLUMNS, map(_cells, found.budgets), "no budgets")
-    print_cut_off(found, len(found.budgets), "")
+    print_page(found, json_output, COLUMNS, map(_cells, found.budgets), "no budgets")
 
 
 @app.command("set")
@@ -70,7 +65,7 @@ def set_budget(
     budget = task_pb2.Budget(account=account, cap_micros=cap_micros, period=period)
     request = task_pb2.PutBudgetRequest(budget=budget)
     put = ask(cluster, lambda peer: peer.tasks.PutBudget, request).budget
-    _show(put, json_output=json_output)
+    print_row(put, json_output, COLUMNS, _cells(put))
 
 
 @app.command("correct")
@@ -86,7 +81,7 @@ def correct_budget(
     """
     request = task_pb2.CorrectBudgetRequest(account=account, spent_micros=_micros("SPENT", spent))
     corrected = ask(cluster, lambda peer: peer.tasks.CorrectBudget, request).budget
-    _show(corrected, json_output=json_output)
+    print_row(corrected, json_output, COLUMNS, _cells(corrected))
 
 
 @app.command("remove")
@@ -99,13 +94,6 @@ def remove_budget(
     request = task_pb2.DeleteBudgetRequest(account=account)
     removed = ask(cluster, lambda peer: peer.tasks.DeleteBudget, request).budget
     print_result(removed, json_output, f"{removed.account} has no budget now")
-
-
-def _show(budget: task_pb2.Budget, *, json_output: bool) -> None:
-    if json_output:
-        print_json(budget)
-    else:
-        print_table(COLUMNS, [_cells(budget)], "")
 
 
 def _micros(name: str, text: str) -> int:

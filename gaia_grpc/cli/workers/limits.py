@@ -10,10 +10,9 @@ from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, Li
 from gaia_grpc.cli.output import (
     ListByDefault,
     money_text,
-    print_cut_off,
-    print_json,
+    print_page,
     print_result,
-    print_table,
+    print_row,
     printable,
 )
 from gaia_grpc.common.usage_bounds import MOST_LIMITS, MOST_PER_MINUTE, MOST_RUNNING
@@ -38,11 +37,7 @@ def list_limits(
 ) -> None:
     """List the limits by name, with their current use. A `-` means unlimited."""
     found = _read(cluster, limit)
-    if json_output:
-        print_json(found)
-        return
-    print_table(COLUMNS, map(_cells, found.limits), "no limits")
-    print_cut_off(found, len(found.limits), "")
+    print_page(found, json_output, COLUMNS, map(_cells, found.limits), "no limits")
 
 
 @app.command("set")
@@ -78,10 +73,7 @@ def set_limit(
             setattr(wanted, field, value)
     request = task_pb2.PutLimitRequest(limit=wanted)
     put = ask(cluster, lambda peer: peer.tasks.PutLimit, request).limit
-    if json_output:
-        print_json(put)
-    else:
-        print_table(COLUMNS, [_cells(put)], "")
+    print_row(put, json_output, COLUMNS, _cells(put))
 
 
 @app.command("remove")
