@@ -4,6 +4,8 @@ import json
 import re
 from typing import Any
 
+from google.protobuf.descriptor import FieldDescriptor
+
 from gaia_grpc.config import ConsensusConfig
 from gaia_grpc.services.methods import Method
 from gaia_grpc.services.registry import METHODS
@@ -30,10 +32,27 @@ KEEPALIVE = {
 """The channel options that the reference recommends. A service config can't hold them."""
 
 
+def may_take_long(method: Method) -> bool:
+    """Whether it waits, may carry much in either direction, or is an operator's."""
+    messages = (method.descriptor.input_type, method.descriptor.output_type)
+    is_large = not method.options.get("small", False) and any(map(_may_be_large, messages))
+    return method.waits or is_large or not method.roles
+
+
+def _may_be_large(message: Any) -> bool:
+    """Whether a type of message has a list or bytes, at any depth. Single texts are short."""
+    return any(
+        each.is_repeated
+        or each.type == FieldDescriptor.TYPE_BYTES
+        or (each.message_type is not None and _may_be_large(each.message_type))
+        for each in message.fields
+    )
+
+
 def deadline_s(method: Method) -> int | None:
     if method.descriptor.server_streaming:
         return None
-    return LONG_S if method.may_take_long else SHORT_S
+    return LONG_S if may_take_long(method) else SHORT_S
 
 
 def describe_policy(method: Method) -> str:
