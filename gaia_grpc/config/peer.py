@@ -4,13 +4,13 @@ import re
 from dataclasses import dataclass, field
 
 from gaia_grpc.common.addresses import is_wildcard, split_address
+from gaia_grpc.common.ids import is_plain_id
 from gaia_grpc.config.limits import ConsensusConfig, LimitsConfig, StorageConfig, StreamConfig
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.http2.choice import AUTO, choose_peer_transport, choose_transport
 
 LOG_LEVELS = ("debug", "info", "warning", "error")
 LOG_FORMATS = ("text", "json")
-_ID = re.compile(r"[A-Za-z0-9._:-]{1,128}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +97,7 @@ class PeerConfig:
 
 def check(config: PeerConfig) -> None:
     """Checks everything that needs neither the disk nor the network."""
-    if _ID.fullmatch(config.node_id) is None:
+    if not is_plain_id(config.node_id):
         raise ConfigError("--node-id must match [A-Za-z0-9._:-]{1,128}")
     split_address(config.listen)
     if config.advertise and (
@@ -113,7 +113,7 @@ def check(config: PeerConfig) -> None:
         _check_peers(config)
     if config.metrics_listen:
         split_address(config.metrics_listen)
-    if config.cell and _ID.fullmatch(config.cell) is None:
+    if config.cell and not is_plain_id(config.cell):
         raise ConfigError("--cell must match [A-Za-z0-9._:-]{1,128}")
     if config.cells and not config.cell:
         raise ConfigError("--cells needs --cell: the name of this cluster in that file")
@@ -175,7 +175,7 @@ def _check_peers(config: PeerConfig) -> None:
         raise ConfigError("--engine-credentials needs --engine")
     split_address(config.peer_listen)
     for node_id, address in config.peers:
-        if _ID.fullmatch(node_id) is None:
+        if not is_plain_id(node_id):
             raise ConfigError(f"--peer {node_id}: a node id must match [A-Za-z0-9._:-]{{1,128}}")
         if split_address(address)[1] == 0:
             raise ConfigError(f"--peer {node_id}={address}: other peers need a port")

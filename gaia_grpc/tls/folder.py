@@ -14,6 +14,7 @@ from pathlib import Path
 
 import structlog
 
+from gaia_grpc.common import file_state
 from gaia_grpc.common.bounded import read_small
 from gaia_grpc.common.private_files import make_private_folder, narrow, write_private
 from gaia_grpc.errors import ConfigError
@@ -42,7 +43,7 @@ RENEW_BEFORE = timedelta(days=300)
 LOOK_INTERVAL_S = 60.0
 """A machine without a battery for its clock may get the right time a moment after its start."""
 
-Signature = tuple[tuple[int, int, int] | None, ...]
+Signature = tuple[tuple[int, ...], ...]
 
 log: structlog.typing.FilteringBoundLogger = structlog.get_logger("gaia.tls")
 
@@ -245,15 +246,7 @@ class TlsFolder:
     def _signature(self) -> Signature:
         """Returns what changes when a file is written; None stands for a missing file."""
         paths = [*(self._path / name for name in NAMES), *(self._for_clients or ())]
-        return tuple(_stamp(path) for path in paths)
-
-
-def _stamp(path: Path) -> tuple[int, int, int] | None:
-    try:
-        found = path.stat()
-    except OSError:
-        return None
-    return found.st_mtime_ns, found.st_size, found.st_ino
+        return tuple(file_state.signature(path) for path in paths)
 
 
 def _read(path: Path) -> bytes:
