@@ -10,6 +10,7 @@ from gaia_grpc.cli.alert_replay import replay_alerts
 from gaia_grpc.cli.ask import ask, ask_all
 from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.durations import parse_duration
+from gaia_grpc.cli.follow import note_connection
 from gaia_grpc.cli.options import (
     DEFAULT_CLUSTER,
     ClusterOption,
@@ -327,13 +328,7 @@ async def _with_notes(listener: AlertListener, clock: str) -> AsyncGenerator[ale
             print_note("waiting for alerts ... (Ctrl-C stops)")
             if clock:
                 print_note(f"SEQUENCE  RAISED ({clock}, UTC)  CHANGE  SEVERITY  ALERT")
-        if listener.interrupted != lost:
-            lost = listener.interrupted
-            print_note(
-                "connection lost; trying all peers ..."
-                if lost
-                else f"reconnected to {listener.address}; nothing was missed"
-            )
+        lost = note_connection(listener, lost)
         if event is not None:
             yield event
 

@@ -10,6 +10,7 @@ from gaia_grpc.cli.connect import connect
 from gaia_grpc.cli.options import run_async
 from gaia_grpc.cli.output import enum_word, print_json, print_note
 from gaia_grpc.client import Client, StateWatch
+from gaia_grpc.client.streams import Subscription
 
 NOTICE_INTERVAL_S = 0.5
 
@@ -39,13 +40,7 @@ def follow(
                 print_note(_line(("INDEX", "CHANGE", *(name for name, _ in columns)), columns))
             while count is None or printed < count:
                 message = await watch.next(timeout=NOTICE_INTERVAL_S)
-                if watch.interrupted != lost:
-                    lost = watch.interrupted
-                    print_note(
-                        "connection lost; trying all peers ..."
-                        if lost
-                        else f"reconnected to {watch.address}; nothing was missed"
-                    )
+                lost = note_connection(watch, lost)
                 if message is None:
                     continue
                 if json_output:
@@ -60,6 +55,15 @@ def follow(
                         return
 
     run_async(run())
+
+
+def note_connection(stream: Subscription[Any], was_lost: bool) -> bool:
+    """Notes that the connection was lost or is back. Returns whether it is lost now."""
+    if stream.interrupted and not was_lost:
+        print_note("connection lost; trying all peers ...")
+    elif was_lost and not stream.interrupted:
+        print_note(f"reconnected to {stream.address}; nothing was missed")
+    return stream.interrupted
 
 
 def _lines(

@@ -12,9 +12,9 @@ import typer
 from gaia.access.v1 import access_pb2
 
 from gaia_grpc.cli.ask import ask
-from gaia_grpc.cli.connect import connect
+from gaia_grpc.cli.connect import run_connected
 from gaia_grpc.cli.durations import parse_duration
-from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption, run_async
+from gaia_grpc.cli.options import DEFAULT_CLUSTER, ClusterOption, JsonOption
 from gaia_grpc.cli.output import (
     LOG_TIME,
     ListByDefault,
@@ -79,16 +79,15 @@ def add(
         same_people=same_people,
     )
 
-    async def run() -> None:
-        async with connect(cluster) as client:
-            lacking = await _doors_to_widen(client, f"{name}:", doors or [], same_people)
-            with advising_same_people("NAME_TAKEN"):
-                await client.call(lambda peer: peer.access.InviteLms, request)
-            for door in lacking:
-                await _widen(client, door, f"{name}:")
+    async def run(client: Client) -> None:
+        lacking = await _doors_to_widen(client, f"{name}:", doors or [], same_people)
+        with advising_same_people("NAME_TAKEN"):
+            await client.call(lambda peer: peer.access.InviteLms, request)
+        for door in lacking:
+            await _widen(client, door, f"{name}:")
 
     protect_output()
-    run_async(run())
+    run_connected(cluster, run)
     print(f"{base}/lti/register/{secret}")
     print_note(f"paste this address into the LMS within {expires}; it works once")
     if not base.startswith("https:"):

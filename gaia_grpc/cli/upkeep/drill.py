@@ -3,6 +3,7 @@
 import signal
 import tempfile
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -54,13 +55,10 @@ def _wait_for_writes(peer: Any, until_s: float) -> None:
         while time.monotonic() < until_s:
             if not peer.running:
                 raise StartupError(f"the restored peer ended: {_last_line(peer)}")
-            try:
+            with suppress(grpc.RpcError):
                 answer = health.Check(health_pb2.HealthCheckRequest(), timeout=LOOK_S * 10)
-            except grpc.RpcError:
-                time.sleep(LOOK_S)
-                continue
-            if answer.status == health_pb2.HealthCheckResponse.SERVING:
-                return
+                if answer.status == health_pb2.HealthCheckResponse.SERVING:
+                    return
             time.sleep(LOOK_S)
     raise StartupError(f"the restored peer accepts no writes: {_last_line(peer)}")
 
