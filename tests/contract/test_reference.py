@@ -5,13 +5,13 @@ import re
 import pytest
 
 from gaia_grpc import client, testing
-from gaia_grpc.services.methods import RETRY_UNKNOWN
 from gaia_grpc.services.port.validation import describe, duration, each, text, whole
 from gaia_grpc.services.registry import METHODS
 from tests.reference.__main__ import update
 from tests.reference.rpc_page import escape, rpc_page
 from tests.reference.rpcs import collect
 from tests.reference.sdk_page import sdk_page
+from tests.reference.service_config import RETRY_UNKNOWN, retry_rule
 from tests.support.pages import ROOT
 
 
@@ -81,7 +81,7 @@ def test_retry_says_what_makes_it_safe(methods, method, how):
 
 def test_each_call_that_a_role_may_make_says_how_to_retry():
     called = {path: method for path, method in METHODS.items() if method.rights.roles}
-    assert [path for path, method in called.items() if method.retry == RETRY_UNKNOWN] == []
+    assert [path for path, method in called.items() if retry_rule(method) == RETRY_UNKNOWN] == []
 
 
 def test_comments_stay_text_in_markdown():

@@ -28,7 +28,7 @@ from gaia_grpc.services.port.validation import (
     describe,
 )
 from gaia_grpc.services.registry import METHODS, SERVICES
-from tests.reference.service_config import describe_policy
+from tests.reference.service_config import describe_policy, retry_rule
 from tests.support.pages import ROOT
 
 TERMS = {
@@ -105,7 +105,7 @@ def _method(method: Method, types: dict[str, Any]) -> dict[str, Any]:
         "Roles": ", ".join(roles) or "none; the caller has a join token",
         "Audited": "yes" if method.rights.audited else "no",
         "In a RunBatch": "yes" if method.batched else "no",
-        "Retry": method.retry,
+        "Retry": retry_rule(method),
         "Service config": describe_policy(method),
     }
     if "check" in method.options and (rule := describe(method.options["check"])):

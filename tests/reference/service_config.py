@@ -30,6 +30,30 @@ KEEPALIVE = {
     "grpc.http2.lookahead_bytes": 1 << 20,
 }
 """The channel options that the reference recommends. A service config can't hold them."""
+RETRY_BY_FIELD = {
+    "request_id": "Safe with the same `request_id`.",
+    "claim_token": "Safe with the same `claim_token`: the attempt ends once.",
+    "source_epoch": "Safe with the same `source_id`, `source_epoch` and `sequence`: a batch counts "
+    "once.",
+}
+"""Fields by which the cluster recognizes a repeated write. The first that a request has counts."""
+RETRY_UNKNOWN = "Check whether the call had its effect before you repeat it."
+
+
+def retry_rule(method: Method) -> str:
+    """Says whether, and how, a client may repeat a call that got no answer."""
+    if "retry" in method.options:
+        return method.options["retry"]
+    if method.reads:
+        return "Safe: the call changes nothing."
+    request: Any = method.descriptor.input_type
+    parts = [request, *(each.message_type for each in request.fields if each.message_type)]
+    names = {name for part in parts for name in part.fields_by_name}
+    return next((how for name, how in RETRY_BY_FIELD.items() if name in names), RETRY_UNKNOWN)
+
+
+def is_repeatable(method: Method) -> bool:
+    return method.options.get("repeatable", method.reads)
 
 
 def may_take_long(method: Method) -> bool:
@@ -58,7 +82,7 @@ def deadline_s(method: Method) -> int | None:
 def describe_policy(method: Method) -> str:
     seconds = deadline_s(method)
     deadline = "no deadline" if seconds is None else f"deadline {seconds} s"
-    return f"{deadline}, {'retried' if method.repeatable else 'not retried'}"
+    return f"{deadline}, {'retried' if is_repeatable(method) else 'not retried'}"
 
 
 def service_config() -> str:
@@ -68,7 +92,7 @@ def service_config() -> str:
         if (seconds := deadline_s(method)) is not None:
             # During an election no peer is healthy. A stream would wait for ever, so it fails.
             entry |= {"timeout": f"{seconds}s", "waitForReady": True}
-        if method.repeatable:
+        if is_repeatable(method):
             entry["retryPolicy"] = RETRY_POLICY
         if entry:
             _, service, name = path.split("/")
