@@ -120,36 +120,24 @@ class Network:
 
     def delay(self, source: str, target: str, seconds: float) -> None:
         """Delays data from `source` to `target`."""
-
-        def slow(flow: Flow) -> None:
-            flow.delay_s = seconds
-
-        self._each(source, target, slow)
+        self._set(source, target, "delay_s", seconds)
 
     def limit(self, source: str, targets: Iterable[str], bytes_per_s: float) -> None:
         """Lets all data from `source` to the `targets` share one line of this speed."""
         line = Line(bytes_per_s)
-
-        def slow(flow: Flow) -> None:
-            flow.line = line
-
         for target in targets:
             if target != source:
-                self._each(source, target, slow)
+                self._set(source, target, "line", line)
 
     def limit_to(self, target: str, sources: Iterable[str], bytes_per_s: float) -> None:
         """Lets all data from the `sources` to `target` share one line of this speed."""
         line = Line(bytes_per_s)
         for source in sources:
-            self._each(source, target, lambda flow: setattr(flow, "line", line))
+            self._set(source, target, "line", line)
 
     def lose(self, source: str, target: str) -> None:
         """Drops data from `source` to `target`. Before `heal`, break the connections by `reset`."""
-
-        def discard(flow: Flow) -> None:
-            flow.discarding = True
-
-        self._each(source, target, discard)
+        self._set(source, target, "discarding", True)
 
     def reset(self, source: str, target: str) -> None:
         """Breaks all connections between the two. They may reconnect at once."""
@@ -174,8 +162,7 @@ class Network:
             self._each(source, target, Flow.heal)
             return
         for proxy in self._links.values():
-            for flow in (proxy.forward, proxy.backward):
-                self._apply([flow], Flow.heal)
+            self._apply((proxy.forward, proxy.backward), Flow.heal)
 
     # --- inside ----------------------------------------------------------------------------------
 
@@ -195,6 +182,9 @@ class Network:
 
     def _each(self, source: str, target: str, change: Callable[[Flow], None]) -> None:
         self._apply(self._flows(source, target), change)
+
+    def _set(self, source: str, target: str, name: str, value: object) -> None:
+        self._each(source, target, lambda flow: setattr(flow, name, value))
 
     def _apply(self, flows: Iterable[Flow], change: Callable[[Flow], None]) -> None:
         async def run() -> None:
