@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Callable, Coroutine, Iterable, Iterator
-from functools import partial
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Annotated, Any
 lazy import asyncio
@@ -77,15 +77,20 @@ def use_transport(context: typer.Context, name: str | None) -> None:
     """
     choose_transport(name and name.lower(), "--transport")
     if name is not None:
-        before = os.environ.get(TRANSPORT)
+        context.with_resource(restoring(TRANSPORT))
         os.environ[TRANSPORT] = name.lower()
-        context.call_on_close(partial(_restore_transport, before))
 
 
-def _restore_transport(before: str | None) -> None:
-    del os.environ[TRANSPORT]
-    if before is not None:
-        os.environ[TRANSPORT] = before
+@contextmanager
+def restoring(variable: str) -> Iterator[None]:
+    """Gives an environment variable its value back at the end."""
+    before = os.environ.get(variable)
+    try:
+        yield
+    finally:
+        os.environ.pop(variable, None)
+        if before is not None:
+            os.environ[variable] = before
 
 
 def walk_commands(command: Any, path: str = "") -> Iterator[tuple[str, Any]]:

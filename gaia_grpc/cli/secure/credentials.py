@@ -5,13 +5,12 @@ processes that the command starts.
 """
 
 import os
-from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager
 from typing import Annotated, Any
 
 import typer
 
-from gaia_grpc.cli.options import add_beside_cluster
+from gaia_grpc.cli.options import add_beside_cluster, restoring
 from gaia_grpc.common.credentials import VARIABLE
 lazy from gaia_grpc.common.credentials import find_credentials
 
@@ -55,13 +54,6 @@ def use_none() -> None:
     os.environ.pop(VARIABLE, None)
 
 
-@contextmanager
-def restored() -> Iterator[None]:
+def restored() -> AbstractContextManager[None]:
     """Gives GAIA_CREDENTIALS its value back at the end."""
-    before = os.environ.get(VARIABLE)
-    try:
-        yield
-    finally:
-        use_none()
-        if before is not None:
-            os.environ[VARIABLE] = before
+    return restoring(VARIABLE)
