@@ -5,7 +5,7 @@ machines that are no longer members.
 """
 
 import re
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from gaia.access.v1 import access_pb2
@@ -13,6 +13,7 @@ from gaia.cluster.v1.cluster_pb2 import GetStatusResponse
 
 from gaia_grpc.client import Client
 from gaia_grpc.config.saved import FIRST_PEER
+from gaia_grpc.rosters.writer import list_principals
 
 FOUNDER: Final = "operator"
 """Its first token is in the operator.json of the peer that created the cluster."""
@@ -33,7 +34,7 @@ async def end_lost_tokens(
     )
     is_restored = takes_over and has_new_file and len(members) == 1
     ended = {}
-    for principal in [each async for each in _list_operators(client)]:
+    for principal in await list_principals(client, access_pb2.ROLE_OPERATOR):
         name, tokens = principal.principal_id, principal.credentials
         job, _, node_id = name.partition("-")
         lost: Sequence[access_pb2.Credential] = ()
@@ -50,14 +51,3 @@ async def end_lost_tokens(
             await client.call(lambda peer: peer.access.RevokeCredential, request)
             ended[name] = name == FOUNDER and len(tokens) > 1
     return ended
-
-
-async def _list_operators(client: Client) -> AsyncIterator[access_pb2.Principal]:
-    request = access_pb2.ListPrincipalsRequest(role=access_pb2.ROLE_OPERATOR)
-    while True:
-        page = await client.call(lambda peer: peer.access.ListPrincipals, request)
-        for principal in page.principals:
-            yield principal
-        if not page.next_page_token:
-            return
-        request.page_token = page.next_page_token
