@@ -12,16 +12,14 @@ The proxies run on a loop in a thread of their own, so a test that blocks does n
 """
 
 import asyncio
-import threading
-from collections.abc import Callable, Coroutine, Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Any, Self
+from typing import Self
 
+from gaia_grpc.client.portal import Portal
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.testing.process import free_ports
 from gaia_grpc.testing.proxy import Flow, Line, Proxy
-
-CALL_TIMEOUT_S = 120.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,10 +44,7 @@ class Network:
 
     def __init__(self) -> None:
         self._links: dict[tuple[str, str], Proxy] = {}
-        self._loop = asyncio.new_event_loop()
-        self._thread = threading.Thread(target=self._loop.run_forever, name="gaia-test-network")
-        self._thread.start()
-        self._closed = False
+        self._portal = Portal()
 
     def __enter__(self) -> Self:
         return self
@@ -59,15 +54,12 @@ class Network:
 
     def close(self) -> None:
         """Breaks all connections and ends the thread; idempotent."""
-        if self._closed:
+        if self._portal.is_stopped:
             return
-        self._closed = True
         for proxy in self._links.values():
-            self._run(proxy.close())
-        self._run(_let_connections_close())
-        self._loop.call_soon_threadsafe(self._loop.stop)
-        self._thread.join(CALL_TIMEOUT_S)
-        self._loop.close()
+            self._portal.run(proxy.close())
+        self._portal.run(_let_connections_close())
+        self._portal.stop()
 
     # --- links -----------------------------------------------------------------------------------
 
@@ -82,7 +74,7 @@ class Network:
             await proxy.listen()
             return proxy
 
-        proxy = self._run(make())
+        proxy = self._portal.run(make())
         self._links[(source, target)] = proxy
         return proxy.address
 
@@ -94,7 +86,7 @@ class Network:
         """Returns the traffic from `source` to `target`, whichever side opened the connections."""
         flows = self._flows(source, target)
 
-        async def count() -> Traffic:
+        def count() -> Traffic:
             return Traffic(
                 sum(flow.passed_bytes for flow in flows),
                 sum(flow.held_bytes for flow in flows),
@@ -102,7 +94,7 @@ class Network:
                 sum(proxy.connections for proxy in self._between(source, target)),
             )
 
-        return self._run(count())
+        return self._portal.call(count)
 
     # --- faults ----------------------------------------------------------------------------------
 
@@ -142,19 +134,19 @@ class Network:
     def reset(self, source: str, target: str) -> None:
         """Breaks all connections between the two. They may reconnect at once."""
         for proxy in self._between(source, target):
-            self._run(proxy.reset())
+            self._portal.run(proxy.reset())
 
     def refuse(self, target: str) -> None:
         """Refuses new connections to `target`, as if its process had ended."""
         for (_, known), proxy in self._links.items():
             if known == target:
-                self._run(proxy.refuse())
+                self._portal.run(proxy.refuse())
 
     def accept(self, target: str) -> None:
         """Accepts new connections to `target` again."""
         for (_, known), proxy in self._links.items():
             if known == target:
-                self._run(proxy.listen())
+                self._portal.run(proxy.listen())
 
     def heal(self, source: str | None = None, target: str | None = None) -> None:
         """Ends cuts, delays, limits and losses, in one direction or everywhere."""
@@ -191,7 +183,4 @@ class Network:
             for flow in flows:
                 change(flow)
 
-        self._run(run())
-
-    def _run[Value](self, coroutine: Coroutine[Any, Any, Value]) -> Value:
-        return asyncio.run_coroutine_threadsafe(coroutine, self._loop).result(CALL_TIMEOUT_S)
+        self._portal.run(run())

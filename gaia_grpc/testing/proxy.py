@@ -6,10 +6,8 @@ peer. Data that must never arrive is dropped, and then its connection must be br
 """
 
 import asyncio
-from collections.abc import Coroutine
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any
 
 from gaia_grpc.common.addresses import split_address
 
@@ -172,10 +170,7 @@ class Proxy:
             return
         self.connections += 1
         self._writers.add(writer)
-        self._spawn(self._serve(reader, writer))
-
-    def _spawn(self, coroutine: Coroutine[Any, Any, None]) -> None:
-        task = asyncio.get_running_loop().create_task(coroutine)
+        task = asyncio.create_task(self._serve(reader, writer))
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
 

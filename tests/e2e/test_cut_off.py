@@ -74,7 +74,7 @@ async def test_an_idle_follower_that_cannot_connect_to_its_leader_is_not_healthy
 
         leader, follower = await cluster.aio.leader(), await cluster.aio.follower()
         cluster.network.refuse(leader)
-        cluster.network._run(cluster.network._links[follower, leader].reset())
+        cluster.network._portal.run(cluster.network._links[follower, leader].reset())
         await until(lambda: is_reported(follower))
         await cluster.aio.heal()
         await until(
