@@ -387,14 +387,11 @@ def _decode(content: Iterable[bytes]) -> StateMachine:
 
 
 def _read_snapshot(store: SnapshotStore, meta: SnapshotMeta) -> Iterator[bytes]:
-    reader = store.open(meta)
-    try:
+    with closing(store.open(meta)) as reader:
         offset = 0
         while data := reader.read(offset, _CHUNK_BYTES):
             yield data
             offset += len(data)
-    finally:
-        reader.close()
 
 
 def _state_hash(machine: StateMachine) -> bytes:

@@ -11,6 +11,7 @@ import json
 import shlex
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -199,16 +200,13 @@ def _requests_in(data: bytes, outer_sender: str = "") -> Iterator[tuple[str, str
 
 def _blank_first(path: Path, identity: Identity, tail: Sequence[Entry]) -> None:
     """Rewrites the end of the log in one transaction, so a crash leaves the old or the new one."""
-    directory = DataDirectory.open(path, identity.node_id)
-    try:
+    with closing(DataDirectory.open(path, identity.node_id)) as directory:
         if directory.identity().boot != identity.boot + 1:
             raise FailedPreconditionError(
                 f"{identity.node_id} has run during the check: stop it, and repeat this command"
             )
         blank = Entry(tail[0].term, tail[0].index, EntryKind.NOOP, b"")
         directory.log.write([WriteBatch(1, None, (blank, *tail[1:]))])
-    finally:
-        directory.close()
 
 
 def _refusal(reason: str) -> FailedPreconditionError:

@@ -10,8 +10,7 @@ running calls finish, the log is closed.
 import asyncio
 import gc
 import socket
-from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack, asynccontextmanager
+from contextlib import AsyncExitStack
 from dataclasses import replace
 
 import structlog
@@ -39,7 +38,6 @@ from gaia_grpc.services.port.security import (
 from gaia_grpc.state.base.settings import Settings, check_digits
 lazy from gaia_grpc.server.streamed import host_streamed
 lazy from gaia_grpc.services.monitoring.page import make_page
-lazy from gaia_grpc.tls.ports import PeerCredentials
 
 NOTICE_S = 0.05
 """Pause between NOT_SERVING and the end of streams: clients then send no new calls here."""
@@ -94,7 +92,10 @@ class PeerServer:
                 await peer_port.bind()
             await client_port.bind()
             if config.metrics_listen:
-                await stack.enter_async_context(metrics_page(config, replicated, client_port, tls))
+                # Only here prometheus-client is loaded.
+                page = make_page(config, replicated, replicated, client_port, tls)
+                await page.start()
+                stack.push_async_callback(page.stop)
             if tls is not None and config.secure:
                 keep_start(config, tls, is_new=hosted.is_new)
             if peer_port is not None:
@@ -162,19 +163,6 @@ class PeerServer:
     def _on_state_loaded(self) -> None:
         if self._owns_process:
             gc.freeze()  # the replaced state is taken apart, not collected
-
-
-@asynccontextmanager
-async def metrics_page(
-    config: PeerConfig, replicated: HostedLog, client_port: ClientPort, tls: PeerCredentials | None
-) -> AsyncIterator[None]:
-    """Serves the page /metrics. Only here prometheus-client is loaded."""
-    page = make_page(config, replicated, replicated, client_port, tls)
-    await page.start()
-    try:
-        yield
-    finally:
-        await page.stop()
 
 
 def check_settings(config: PeerConfig) -> None:

@@ -97,17 +97,13 @@ def check_backup(path: Path, passphrase: bytes = b"") -> SnapshotInfo:
     Raises `NotFoundError` or `StorageDamagedError`. Raises `ConfigError` if only a sealed or only
     an unsealed backup fits the passphrase, and `StorageError` if it is another one.
     """
-    file = _open(path, passphrase)
-    try:
+    with closing(_open(path, passphrase)) as file:
         return check_file(file, str(path))
-    finally:
-        file.close()
 
 
 def read_backup(path: Path, passphrase: bytes = b"") -> Generator[bytes]:
     """Yields the content in blocks, each checked; raises like `check_backup`."""
-    file = _open(path, passphrase)
-    try:
+    with closing(_open(path, passphrase)) as file:
         info, layout = read_header(file, str(path))
         left, number = info.size_bytes, 0
         while left > 0:
@@ -115,8 +111,6 @@ def read_backup(path: Path, passphrase: bytes = b"") -> Generator[bytes]:
             yield data
             left -= len(data)
             number += 1
-    finally:
-        file.close()
 
 
 def read_label(path: Path) -> bytes | None:

@@ -15,6 +15,7 @@ log's journal on the same disk.
 import re
 import threading
 from collections.abc import Callable, Iterable
+from contextlib import closing
 
 from gaia_grpc.errors import NotFoundError, invariant
 from gaia_grpc.raft.types import EntryId, Index, SnapshotMeta, Term
@@ -202,11 +203,8 @@ class FileSnapshotStore:
         self._guard.sync_names(self._files)
 
     def _read_all(self, name: str) -> SnapshotInfo:
-        file = self._files.open(name)
-        try:
+        with closing(self._files.open(name)) as file:
             return check_file(file, self._where(name))
-        finally:
-            file.close()
 
     def _check(self, name: str) -> SnapshotInfo:
         info = self._read_all(name)

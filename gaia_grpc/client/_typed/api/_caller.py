@@ -43,11 +43,8 @@ class Caller:
 
     def new_client(self) -> Client:
         """Returns a client with the app's options. Does no I/O."""
-        token = _redirect.set(None if Caller.redirect is None else partial(Caller.redirect, self))
-        try:
+        with _redirect.set(None if Caller.redirect is None else partial(Caller.redirect, self)):
             return self._connect()
-        finally:
-            _redirect.reset(token)
 
     def share(self, client: Client) -> None:
         """Uses a worker's client, on the running loop, for as long as both are open."""
