@@ -18,6 +18,7 @@ import structlog
 from gaia_grpc import __version__
 from gaia_grpc.common import open_files, service_manager
 from gaia_grpc.common.addresses import split_address
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.errors import (
     ConfigError,
@@ -180,10 +181,7 @@ def with_port(address: str) -> str:
     if port != 0:
         return address
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    try:
-        with socket.socket(family) as probe:
-            probe.bind((host, 0))
-            port = probe.getsockname()[1]
-    except OSError as error:
-        raise StartupError(f"{address} can't be bound: {error.strerror}") from error
+    with os_errors_as(StartupError, f"{address} can't be bound"), socket.socket(family) as probe:
+        probe.bind((host, 0))
+        port = probe.getsockname()[1]
     return f"{address.rpartition(':')[0]}:{port}"

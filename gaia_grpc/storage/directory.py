@@ -21,6 +21,7 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.errors import IdentityRefusedError, StartupError, invariant
 from gaia_grpc.raft.types import Entry, EntryId, HardState, NodeId, Restored, SnapshotMeta
 from gaia_grpc.storage.applied import AppliedBound, AppliedNote, find_bound
@@ -112,10 +113,8 @@ class DataDirectory:
         with ExitStack() as undo:
             lock = _lock_directory(path)
             undo.callback(os.close, lock)
-            try:
+            with os_errors_as(StartupError, f"{path}: can't be written"):
                 mark = Mark(path / MARK_NAME)
-            except OSError as error:
-                raise StartupError(f"{path}: can't be written: {error.strerror}") from error
             undo.callback(mark.close, sync=False)
             snapshots = _open_snapshots(path)
             database = Database(path / DATABASE_NAME, mark)
@@ -139,7 +138,8 @@ class DataDirectory:
             snapshots.drop_newer(restored.snapshot)
             if restored.snapshot is not None:
                 snapshots.drop_older(restored.snapshot)
-            applied = _open_note(path)
+            with os_errors_as(StartupError, f"{path}: can't be written"):
+                applied = AppliedNote(path)
             undo.callback(applied.close)
             bound = identity.applied_bound(applied, restored)
             identity = _count_boot(identity, database, log, applied, bound)
@@ -250,13 +250,6 @@ class DataDirectory:
             self._lock = -1
 
 
-def _open_note(path: Path) -> AppliedNote:
-    try:
-        return AppliedNote(path)
-    except OSError as error:
-        raise StartupError(f"{path}: can't be written: {error.strerror}") from error
-
-
 def _count_boot(
     identity: Identity, database: Database, log: SqliteLog, note: AppliedNote, bound: AppliedBound
 ) -> Identity:
@@ -276,24 +269,20 @@ def _count_boot(
 def _open_snapshots(path: Path) -> FileSnapshotStore:
     """Opens DIR/snapshots, and creates it if it is missing: older directories have none."""
     folder = path / SNAPSHOTS_NAME
-    try:
+    with os_errors_as(StartupError, f"{folder}: can't be written"):
         if not folder.is_dir():
             folder.mkdir(mode=0o700)
             fsync_directory(path)
         return FileSnapshotStore(SpareFiles(folder))
-    except OSError as error:
-        raise StartupError(f"{folder}: can't be written: {error.strerror}") from error
 
 
 def _lock_directory(path: Path) -> int:
     """Creates the directory (mode 0700, with a durable name) and takes its lock."""
-    try:
+    with os_errors_as(StartupError, f"{path}: can't be written"):
         if not path.is_dir():
             path.mkdir(mode=0o700, parents=True, exist_ok=True)
             fsync_directory(path.parent)
         lock = os.open(path / LOCK_NAME, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
-    except OSError as error:
-        raise StartupError(f"{path}: can't be written: {error.strerror}") from error
     try:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         os.ftruncate(lock, 0)
@@ -309,10 +298,8 @@ def _lock_directory(path: Path) -> int:
 
 
 def _refuse_other_files(path: Path) -> None:
-    try:
+    with os_errors_as(StartupError, f"{path}: can't be read"):
         found = sorted(name for name in os.listdir(path) if name != LOCK_NAME)
-    except OSError as error:
-        raise StartupError(f"{path}: can't be read: {error.strerror}") from error
     if found:
         raise StartupError(
             f"{path}: holds {found[0]} already, nothing is restored here: choose another "

@@ -14,6 +14,7 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.errors import StartupError, StorageError
 from gaia_grpc.raft.types import Restored
 from gaia_grpc.storage.applied import NOTE_NAME, AppliedBound, AppliedNote
@@ -80,10 +81,8 @@ def _lock(path: Path) -> int:
     """Takes the lock of a running peer; the file's content (a pid) stays as it is."""
     if not (path / DATABASE_NAME).is_file():
         raise StartupError(f"{path}: no data directory of a peer")
-    try:
+    with os_errors_as(StartupError, f"{path}: can't be read"):
         lock = os.open(path / LOCK_NAME, os.O_RDONLY | os.O_CLOEXEC)
-    except OSError as error:
-        raise StartupError(f"{path}: can't be read: {error.strerror}") from error
     try:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except OSError as error:

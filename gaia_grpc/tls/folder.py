@@ -16,6 +16,7 @@ import structlog
 
 from gaia_grpc.common import file_state
 from gaia_grpc.common.bounded import read_small
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.common.private_files import make_private_folder, narrow, write_private
 from gaia_grpc.errors import ConfigError
 from gaia_grpc.tls.certificates import (
@@ -208,10 +209,8 @@ class TlsFolder:
         path = self._path / PEER_KEY
         if path.exists() or not self._has_ca_key:
             return
-        try:
+        with os_errors_as(ConfigError, f"{path}: can't be written"):
             write_private(path, make_key())
-        except OSError as error:
-            raise ConfigError(f"{path}: can't be written: {error.strerror}") from error
 
     def _make_own(self) -> Pair:
         ca = _read_pair(self._path / CA_CERTIFICATE, self._path / CA_KEY)
@@ -250,10 +249,8 @@ class TlsFolder:
 
 
 def _read(path: Path) -> bytes:
-    try:
+    with os_errors_as(ConfigError, f"{path}: can't be read"):
         return read_small(path)
-    except OSError as error:
-        raise ConfigError(f"{path}: can't be read: {error.strerror}") from error
 
 
 def _read_pair(certificate: Path, key: Path) -> Pair:

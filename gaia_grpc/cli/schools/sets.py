@@ -41,6 +41,7 @@ from gaia_grpc.cli.output import (
 )
 from gaia_grpc.cli.schools.lessons import ClassroomArgument
 from gaia_grpc.client import Client
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.common.question_limits import MAX_SET_SIZE
 from gaia_grpc.errors import ConfigError, InvalidArgumentError, NotFoundError
 from gaia_grpc.files.apart import read_apart
@@ -184,13 +185,11 @@ def _print_flags(found: ImportedSet) -> None:
 
 
 def _read(file: Path, reading: Reading, encoding: str, *, as_bank: bool) -> ImportedSet:
-    try:
+    with os_errors_as(ConfigError, f"can't read {file}"):
         source = one_source(file, MAX_FILE_BYTES, encoding=encoding)
         data = source.read(MAX_FILE_BYTES)
         reader = partial(read_set, reading=reading, as_bank=as_bank, encoding=encoding)
         return read_apart(partial(reader, source.name, data))
-    except OSError as error:
-        raise ConfigError(f"can't read {file}: {error.strerror}") from error
 
 
 @app.command("list")

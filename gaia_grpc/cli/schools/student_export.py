@@ -25,6 +25,7 @@ from gaia_grpc.cli.schools.same_people import advising_same_people
 from gaia_grpc.cli.schools.student_id import prefix_hint
 from gaia_grpc.cli.schools.student_page import page_of
 from gaia_grpc.cli.schools.student_tasks import INCOMPLETE, make_readable, note_uncertain
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.errors import ConfigError, FailedPreconditionError, UnavailableError
 from gaia_grpc.rosters.writer import list_all_classrooms
 
@@ -146,8 +147,8 @@ def _write(content: bytes, output: Path | None) -> None:
     if output is None:
         sys.stdout.buffer.write(content)
         return
-    try:
-        with open(output, "xb", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
-            file.write(content)
-    except OSError as error:
-        raise ConfigError(f"--output: {output}: {error.strerror}") from error
+    with (
+        os_errors_as(ConfigError, f"--output: {output}"),
+        open(output, "xb", opener=lambda path, flags: os.open(path, flags, 0o600)) as file,
+    ):
+        file.write(content)

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from gaia_grpc.common.bounded import read_small
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.common.private_files import write_private
 from gaia_grpc.errors import ConfigError
 lazy from gaia_grpc.offline.recovery import find_cluster_id, find_former_ids, find_position
@@ -54,10 +55,8 @@ def is_ahead(path: Path, now: datetime) -> bool:
 
 def read_folder(folder: Path, passphrase: bytes) -> list[Stored]:
     """Returns all `*.backup` files in the order of their names."""
-    try:
+    with os_errors_as(ConfigError, folder):
         paths = sorted(each for each in folder.iterdir() if each.suffix == ".backup")
-    except OSError as error:
-        raise ConfigError(f"{folder}: {error.strerror}") from error
     return [
         Stored(path, find_cluster_id(path, passphrase), find_position(path, passphrase))
         for path in paths

@@ -12,6 +12,7 @@ from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.cli.upkeep.peers import LEAST_FREE_BYTES, judge_writes
 from gaia_grpc.common import grpcio_versions, open_files
 from gaia_grpc.common.addresses import split_address
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.common.syncing import sync_file
 from gaia_grpc.errors import ConfigError
 
@@ -83,12 +84,10 @@ def check_directory(path: Path) -> Finding:
     """
     subject = f"disk of {path}"
     path = path if path.exists() else path.absolute().parent
-    try:
+    with os_errors_as(ConfigError, f"--data-dir {path}"):
         with tempfile.NamedTemporaryFile(dir=path) as file:
             times_ms = [_write_ms(file.fileno()) for _ in range(WRITES)]
         free_bytes = shutil.disk_usage(path).free
-    except OSError as error:
-        raise ConfigError(f"--data-dir {path}: {error.strerror}") from error
     if free_bytes < LEAST_FREE_BYTES:
         return Finding(subject, False, f"{free_bytes / 1e9:,.1f} GB free: free some space")
     return judge_writes(subject, statistics.median(times_ms), f"{free_bytes / 1e9:,.1f} GB free")

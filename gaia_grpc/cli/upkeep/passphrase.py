@@ -8,6 +8,7 @@ from typing import Annotated, Final
 import typer
 
 from gaia_grpc.common.bounded import read_small
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.errors import ConfigError, GaiaError
 lazy from gaia_grpc.offline.recovery import is_encrypted, read_meta
 
@@ -32,10 +33,8 @@ def read_passphrase(path: Path | None, opens: Path | None = None) -> bytes:
     """
     if path is None:
         return b""
-    try:
+    with os_errors_as(ConfigError, f"--passphrase-file {path}"):
         typed = read_small(path).rstrip(b"\r\n")
-    except OSError as error:
-        raise ConfigError(f"--passphrase-file {path}: {error.strerror}") from error
     if not typed:
         raise ConfigError(f"--passphrase-file {path}: the file is empty")
     if opens is None or len(spellings(typed)) == 1:  # each try takes a third of a second

@@ -23,6 +23,7 @@ from gaia_grpc.cli.upkeep.certificates import check_web_certificate
 from gaia_grpc.cli.upkeep.finding import Finding
 from gaia_grpc.common.addresses import is_wildcard, split_address
 from gaia_grpc.common.credentials import VARIABLE
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.errors import ConfigError, GaiaError
 lazy from gaia_grpc.cli.init.choices import Settings
 lazy from gaia_grpc.cli.init.files import pages_address
@@ -47,10 +48,8 @@ def find_settings() -> Settings | None:
     """
     for root in Path(os.environ.get(VARIABLE) or "/none").absolute().parents:
         if os.path.exists(path := root / RECORD.lstrip("/")):
-            try:
+            with os_errors_as(ConfigError, path):
                 settings = read_record(path).settings
-            except OSError as error:
-                raise ConfigError(f"{path}: {error.strerror}") from error
             return settings if settings.has_pages else None
     return None
 

@@ -17,6 +17,7 @@ from gaia_grpc.common.credentials import (
     read_credentials,
     write_credentials,
 )
+from gaia_grpc.common.os_errors import os_errors_as
 from gaia_grpc.config import PeerConfig
 from gaia_grpc.config.saved import FILE_NAME, save_options
 from gaia_grpc.errors import ConfigError, StartupError, UnavailableError
@@ -56,7 +57,8 @@ def open_tls(
                 f"{config.data_dir} holds an open cluster: a secure one needs another --data-dir"
             )
         _check_founder(config)
-        _create(path, now())
+        with os_errors_as(StartupError, f"{path}: can't be written"):
+            create(path, now())
 
     own = dict(config.peers).get(config.node_id, "")
     addresses = (config.listen, config.advertise, config.peer_listen, own)
@@ -84,27 +86,18 @@ def missing_tls(config: PeerConfig) -> str:
     )
 
 
-def _create(path: Path, now: datetime) -> None:
-    try:
-        create(path, now)
-    except OSError as error:
-        raise StartupError(f"{path}: can't be written: {error.strerror}") from error
-
-
 def keep_start(config: PeerConfig, tls: PeerCredentials, *, is_new: bool) -> None:
     """Writes what the next start and the first operator need; call it once the ports are bound.
 
     A restored cluster is not new: it has operators, and would not know another one's token.
     """
     operator = Path(config.data_dir) / OPERATOR_FILE
-    try:
+    with os_errors_as(StartupError, f"{config.data_dir}: can't be written"):
         save_options(config if is_new else replace(config, bootstrap=False))
         if config.bootstrap and is_new and not operator.exists():
             address = config.client_address or config.listen
             ca = tls.folder.current.ca
             write_credentials(operator, Credentials((address,), ca, make_token()))
-    except OSError as error:
-        raise StartupError(f"{config.data_dir}: can't be written: {error.strerror}") from error
 
 
 async def take_part(
