@@ -64,16 +64,14 @@ class SourceRates:
         self._metrics = Rate(now_s)
         self._new_sources = Rate(now_s)
 
-    async def cost_of(
-        self, batches: Sequence[metrics_pb2.MetricBatch], sender_id: str = ""
-    ) -> Cost:
-        """Returns the cost of these batches for the caller; with `sender_id`, as of one source."""
+    async def cost_of(self, batches: Sequence[metrics_pb2.MetricBatch]) -> Cost:
+        """Returns the cost of these batches for the caller."""
         if CALLER.get() is not None:
             await self._settings.refresh()
-        return self.last_cost_of(batches, sender_id)
+        return self.last_cost_of(batches, "")
 
     def last_cost_of(self, batches: Sequence[metrics_pb2.MetricBatch], sender_id: str) -> Cost:
-        """The same by the limits that were read when the call was admitted."""
+        """The same by the limits read at the call's admission; with `sender_id`, as one source."""
         cost, caller = Cost(), CALLER.get()
         if caller is None or caller.role == access_pb2.ROLE_OPERATOR:
             return cost
