@@ -16,7 +16,7 @@ from gaia_grpc.client.calls._arguments import Seconds
 from gaia_grpc.client.codecs import BYTES, Codec
 from gaia_grpc.client.counters import MetricsCounters
 from gaia_grpc.client.locks import HeldLock
-from gaia_grpc.client.portal import Closing, Facade, Items, Portal, blocking, direct, plain, wrapped
+from gaia_grpc.client.portal import Closing, Facade, Items, blocking, direct, plain, wrapped
 from gaia_grpc.client.process.home import is_forked
 from gaia_grpc.client.watches import StateWatch
 from gaia_grpc.errors import GaiaError
@@ -101,36 +101,33 @@ async def anext_or_none(listener: AlertListener) -> alert_pb2.AlertEvent | None:
 class BlockingWatch[Change: task_pb2.WatchTasksResponse | session_pb2.WatchSessionsResponse](
     Items[Change]
 ):
-    """See `StateWatch`."""
+    """See `StateWatch`. Made by `client.tasks.watch(...)` and `client.sessions.watch(...)`."""
 
-    def __init__(self, portal: Portal, inner: StateWatch[Any, Change]) -> None:
-        """Made by `client.tasks.watch(...)` and `client.sessions.watch(...)`."""
-        super().__init__(portal, inner)
-        self._watch = inner
+    _inner: StateWatch[Any, Change]
 
     def next(self, timeout: Seconds | None = None) -> Change | None:
         """Returns the next message, or None if none arrived within `timeout` seconds."""
-        return self._portal.run(self._watch.next(timeout))
+        return self._portal.run(self._inner.next(timeout))
 
     @property
     def through_index(self) -> int:
         """The caller has all changes up to this log entry; 0 before COMPLETE."""
-        return self._watch.through_index
+        return self._inner.through_index
 
     @property
     def reconnects(self) -> int:
         """How often the stream had to be opened again."""
-        return self._watch.reconnects
+        return self._inner.reconnects
 
     @property
     def interrupted(self) -> bool:
         """Whether the connection is lost at this moment. The SDK reconnects by itself."""
-        return self._watch.interrupted
+        return self._inner.interrupted
 
     @property
     def address(self) -> str | None:
         """The peer that serves the stream."""
-        return self._watch.address
+        return self._inner.address
 
 
 def watching[**P, Change: "task_pb2.WatchTasksResponse | session_pb2.WatchSessionsResponse"](
@@ -141,25 +138,22 @@ def watching[**P, Change: "task_pb2.WatchTasksResponse | session_pb2.WatchSessio
 
 
 class BlockingOutput(Items[OutputChunk]):
-    """See `OutputStream`."""
+    """See `OutputStream`. Made by `client.tasks.output(...)`."""
 
-    def __init__(self, portal: Portal, inner: OutputStream) -> None:
-        """Made by `client.tasks.output(...)`."""
-        super().__init__(portal, inner)
-        self._output = inner
+    _inner: OutputStream
 
     def next(self, timeout: Seconds | None = None) -> OutputChunk | None:
         """See `OutputStream.next`."""
-        return self._portal.run(self._output.next(timeout))
+        return self._portal.run(self._inner.next(timeout))
 
     def result(self, *, codec: Codec[Any] = BYTES) -> Any:
         """See `OutputStream.result`."""
-        return self._portal.run(self._output.result(codec=codec))
+        return self._portal.run(self._inner.result(codec=codec))
 
     @property
     def task(self) -> task_pb2.Task | None:
         """The task with its result; None until the last chunk has been read."""
-        return self._output.task
+        return self._inner.task
 
 
 class BlockingLock(Facade[HeldLock]):

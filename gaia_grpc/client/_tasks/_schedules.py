@@ -99,9 +99,7 @@ class SchedulesApi(Api):
             no_student_data=no_student_data,
         )
         request = task_pb2.PutScheduleRequest(schedule=schedule, request_id=request_id)
-        response: task_pb2.PutScheduleResponse = await self._connection.call(
-            lambda peer: peer.tasks.PutSchedule, request, timeout=timeout
-        )
+        response = await self._call(lambda peer: peer.tasks.PutSchedule, request, timeout)
         if warning := step_warning(cron):
             LOG.warning("schedule %r: %s", name, warning)
         return response
