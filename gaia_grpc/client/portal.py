@@ -44,7 +44,7 @@ class Closing[Inner](Facade[Inner]):
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, kind: object, error: object, trace: object) -> None:
         if not is_forked():  # it is still the parent's
             self.close()
 

@@ -131,7 +131,7 @@ class WebProcess:
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, kind: object, error: object, trace: object) -> None:
         self.stop()
 
 
@@ -213,6 +213,6 @@ class SocketAlerts:
         ]
         return self
 
-    async def __aexit__(self, *_: object) -> None:
+    async def __aexit__(self, kind: object, error: object, trace: object) -> None:
         if self._connection is not None:
             await self._connection.close()
