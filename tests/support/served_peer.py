@@ -23,6 +23,7 @@ from grpc_health.v1 import health_pb2_grpc
 from gaia_grpc.config import LimitsConfig, PeerConfig
 from gaia_grpc.http2.choice import choose_transport
 from gaia_grpc.services.client_port import ClientPort, ClientSecurity
+from tests.support.accounts import Accounts
 from tests.support.fake_node import FakeControl, FakeNode
 from tests.support.handled_log import HandledLog
 from tests.support.patience import PATIENCE_S
@@ -101,7 +102,7 @@ async def serve_peer(
     cells: str = "",
     **limits: int,
 ) -> AsyncIterator[ServedPeer]:
-    """Serves a peer and opens a channel to it; closes both at the end.
+    """Serves a peer and opens a channel to it; closes both at the end, and checks for leaks.
 
     With `controlled=False` the peer has no `ClusterControl` and no snapshots. A `secure` one wants
     credentials.
@@ -117,6 +118,7 @@ async def serve_peer(
         snapshots=control if controlled else getattr(node, "driver", None),
     )
     await port.start()
+    accounts = Accounts(port)
     options = [("grpc.use_local_subchannel_pool", 1), *channel_options]
     channel = grpc.aio.insecure_channel(f"127.0.0.1:{port.port}", options=options)
     try:
@@ -124,6 +126,8 @@ async def serve_peer(
     finally:
         await channel.close(None)
         await port.stop()
+    node.answers.set()
+    await accounts.check()
 
 
 @dataclass

@@ -37,7 +37,7 @@ ONCE = (
 """These are costly, and about what the state or the manual says. Others make the same calls.
 The tests of conformance choose their own transports."""
 TRANSPORT_SPECIFIC = (
-    "services/streams/test_stream.py", "services/test_binding.py",
+    "services/streams/test_stream.py", "services/test_accounts.py", "services/test_binding.py",
     "services/test_flat_path.py", "services/test_freed_requests.py",
     "services/test_freed_streams.py", "services/test_interceptor.py", "services/test_keepalive.py",
     "services/test_limits.py", "services/test_renewal.py", "services/test_response_budget.py",

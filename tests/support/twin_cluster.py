@@ -20,6 +20,7 @@ from gaia_grpc.node.api import (
     RoleName,
 )
 from gaia_grpc.services.client_port import ClientPort
+from tests.support.accounts import Accounts
 from tests.support.fake_node import FakeNode
 from tests.support.served_peer import peer_config
 
@@ -125,6 +126,7 @@ class TwinCluster:
         self._stack = AsyncExitStack()
         self._members: tuple[MemberStatus, ...] = ()
         self._ticking: asyncio.Task[None] | None = None
+        self._accounts: list[Accounts] = []
         self._began_s = 0.0
         self._passed_ms = 0
         self.aio = self
@@ -150,6 +152,7 @@ class TwinCluster:
         for view, port in zip(views, ports, strict=True):
             view.members = self._members
             await port.start()
+            self._accounts.append(Accounts(port))
             self._stack.push_async_callback(port.stop)
         self._ticking = asyncio.create_task(self._tick())
         return self
@@ -159,6 +162,10 @@ class TwinCluster:
             self._ticking.cancel()
             await asyncio.wait({self._ticking})
         await self._stack.aclose()
+        if not any(error):
+            self._node.answers.set()
+            for accounts in self._accounts:
+                await accounts.check()
 
     async def _tick(self) -> None:
         while True:
