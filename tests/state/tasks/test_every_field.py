@@ -7,10 +7,13 @@ import pytest
 from gaia.task.v1.task_pb2 import NewTask
 
 from gaia_grpc.services.task_specs import task_spec
+from gaia_grpc.state.tasks.memory import RESULT_GRACE_MS
 from tests.sim.system.checks.contents import contents_of, differences
 from tests.state.new_fields import fill
 from tests.state.snapshot_checks import check_equal, restored, whole
 from tests.state.tasks.flows import FlowLog
+from tests.state.tasks.small_queue import is_kept
+from tests.support.field_values import paths_of, two_of
 
 SAMPLES = {
     "depends_on": {"depends_on": ["t-000000000001"]},
@@ -36,9 +39,22 @@ def new_task(name="", **fields):
     return task
 
 
-def with_flow():
+def two_tasks(path, **fields):
+    """Returns tasks that differ only in the value of one field, which both have."""
+    name = path.partition(".")[0]
+    one, other = two_of(new_task(name, **fields), path)
+    if name == "depends_on":
+        one.depends_on[0], other.depends_on[0] = "t-000000000001", "t-000000000002"
+    return one, other
+
+
+def paths_without(names):
+    return [path for path in paths_of(NewTask.DESCRIPTOR) if path.partition(".")[0] not in names]
+
+
+def with_flow(*settings):
     """Returns a log whose first task is a claimed flow."""
-    log = FlowLog()
+    log = FlowLog(*settings)
     return log, log.begin()
 
 
@@ -109,3 +125,56 @@ def test_a_child_gets_the_field(name):
     [child] = log.children(flow.task_id).tasks
     advice = f"pass {name} on in `add_children` of state/tasks/enqueue.py"
     assert shown(log, child.task_id, "parent_task_id") == shown(log, enqueue(log, task)), advice
+
+
+# --- two values: code that notices only whether a field is set passes the tests above
+
+
+@pytest.mark.parametrize("path", paths_without(()))
+def test_the_stored_task_shows_each_value_also_after_a_snapshot(path):
+    found = []
+    for task in two_tasks(path):
+        log, _ = with_flow()
+        log.enqueue("other")
+        task_id = enqueue(log, task)
+        found.append(shown(log, task_id))
+        log.machine = restored(whole(log.machine))
+        assert shown(log, task_id) == found[-1]
+    assert found[0] != found[1]
+
+
+@pytest.mark.parametrize("state", ["pending", "finished", "evicted"])
+@pytest.mark.parametrize("path", paths_without(NOT_COMPARED))
+def test_an_idempotency_key_tells_two_values_apart(path, state):
+    log, _ = with_flow(("task.max_finished", "1"))
+    log.enqueue("other")
+    one, other = two_tasks(path, idempotency_key="k")
+    task_id = enqueue(log, one)
+    if state != "pending":
+        log.do(cancel_task={"task_id": task_id})
+    if state == "evicted":
+        log.advance(RESULT_GRACE_MS)
+        log.do(cancel_task={"task_id": log.enqueue("later")})
+        log.advance(RESULT_GRACE_MS)
+    assert is_kept(log, task_id) == (state != "evicted")
+    refusal = log.refuse(enqueue_tasks={"tasks": [task_spec(other)]})
+    assert (refusal.reason, enqueue(log, one)) == ("IDEMPOTENCY_KEY_REUSED", task_id)
+
+
+@pytest.mark.parametrize("path", paths_without(NOT_IN_TEMPLATES))
+def test_a_changed_schedule_passes_the_new_value_on(path):
+    log, _ = with_flow()
+    for task in two_tasks(path):
+        log.do(put_schedule={"name": "n", "task": task, "interval": {"seconds": 60}})
+        [run] = log.do(trigger_schedule={"name": "n"}).tasks.tasks
+        assert shown(log, run.task_id) == shown(log, enqueue(log, task))
+        log.do(cancel_task={"task_id": run.task_id})
+
+
+@pytest.mark.parametrize("path", paths_without({*NOT_IN_CHILDREN, "idempotency_key"}))
+def test_each_child_of_one_command_gets_its_own_value(path):
+    (log, flow), tasks = with_flow(), two_tasks(path)
+    tasks[0].idempotency_key, tasks[1].idempotency_key = "ab"
+    log.do(enqueue_child_tasks=log.held(flow, tasks=map(task_spec, tasks)))
+    for child, task in zip(log.children(flow.task_id).tasks, tasks, strict=True):
+        assert shown(log, child.task_id, "parent_task_id") == shown(log, enqueue(log, task))
