@@ -426,6 +426,7 @@ class ClassroomTable:
             kept = known.enrollments.among(known.teacher_ids, students)
             record = replace(known, student_ids=students, enrollments=kept)
             self._replace(known, replace(record, update_ms=self._update_ms(known)))
+            self._context.touch(topics.CLASSROOMS)
         return len(ids)
 
     def _replace(self, known: Classroom | None, record: Classroom) -> None:
