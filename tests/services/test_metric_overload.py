@@ -430,17 +430,18 @@ async def test_sampling_begins_with_pressure_and_every_drop_is_shown(serve: Serv
 
 async def test_without_the_setting_nothing_is_sampled(serve: Serve) -> None:
     async with serve(max_metrics_in_flight=400) as peer:
-        for number in range(3):
-            peer.port.metric_gate.admit(f"other-{number}", 100, 10)
+        gate = peer.port.metric_gate
+        holds = [gate.admit(f"other-{number}", 100, 10) for number in range(3)]
         result = (await publish(peer, make_batch(values=(1.0,) * 50))).results[0]
         assert (result.accepted_count, result.sampled_count) == (50, 0)
+        for hold in holds:
+            gate.release(hold)
 
 
 async def test_metrics_that_may_wait_leave_room_for_urgent_ones(serve: Serve) -> None:
     async with serve(max_metrics_in_flight=400) as peer:
         gate, device = peer.port.metric_gate, Device(peer.address, "ada", "room-1", None)
-        for number in range(7):
-            gate.admit(f"other-{number}", 50, 10, may_wait=True)
+        holds = [gate.admit(f"other-{number}", 50, 10, may_wait=True) for number in range(7)]
         await device.connect()
         try:
             await device.send(["keypress"])
@@ -449,3 +450,5 @@ async def test_metrics_that_may_wait_leave_room_for_urgent_ones(serve: Serve) ->
             await eventually(lambda: device.acknowledged == 2)
         finally:
             await device.close()
+        for hold in holds:
+            gate.release(hold)

@@ -36,8 +36,8 @@ LIFE_CYCLE = """
 """These say whether the peer stops, or how its log is doing."""
 HINTS = "Publisher._gathering Publisher._is_patient_first Publisher._is_woken MetricGate._pressure"
 """The next call finds these out of date, and sets them again."""
-CONSTANTS = "Guard._rights Ingress._validator Merger.mergeable"
-"""These would only make the check slow."""
+CONSTANTS = "AuditLog._room Guard._rights Ingress._validator Merger.mergeable"
+"""Limits and tables, which no call changes."""
 NO_ACCOUNTS = frozenset(
     f"{TOTALS} {CACHES} {WRITTEN_LATER} {LIFE_CYCLE} {HINTS} {CONSTANTS}".split()
 )
@@ -87,15 +87,17 @@ def _parts(name, value):
 
 
 class Accounts:
-    """Notes the accounts of a new `ClientPort` or `PublicServices`."""
+    """Notes the accounts of a `ClientPort` that has just started."""
 
-    def __init__(self, root):
-        self._root, self._new = root, accounts_of(root)
+    def __init__(self, port):
+        self._port, self._new = port, accounts_of(port)
 
     def differences(self):
         """Returns by how much each account exceeds that of the new peer."""
-        now = accounts_of(self._root)
+        now = accounts_of(self._port)
         now.subtract(self._new)
+        if self._port.services.drain.started:
+            del now["Arrivals._starting"]  # a port that stops drops these calls, and admits no more
         return {name: count for name, count in sorted(now.items()) if count}
 
     async def check(self, meanwhile=lambda: None):
