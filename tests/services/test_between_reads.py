@@ -327,7 +327,13 @@ class ClaimTasks(Grant):
         "enqueue enqueue": 1,
         "deregister": 0,
     }
-    FAST_CASES: ClassVar = {"enqueue cancel": 0, "enqueue deregister": 0, "enqueue pass_time": 0}
+    FAST_CASES: ClassVar = {
+        "enqueue cancel": 0,
+        "enqueue deregister": 0,
+        "enqueue pass_time": 0,
+        "enqueue | pass_time": 0,
+        "enqueue |": 1,
+    }
 
     async def begin(self):
         self.session = await super().begin()
@@ -360,6 +366,8 @@ class AcquireLock(Grant):
         "release pass_time": "",
         "release release": "",
         "release release take": "",
+        "release | pass_time take": "",
+        "release |": "second",
     }
 
     async def begin(self):
@@ -387,7 +395,8 @@ class AcquireLock(Grant):
 
 
 STORIES = (GetFlowState, Ask, GetMark, GetWork, GetJoin, ClaimTasks, AcquireLock)
-"""`FAST_CASES` are only for a held read: a reader that keeps up responds after an earlier step."""
+"""`FAST_CASES` are only for a held read: a reader that keeps up responds after an earlier step.
+The held read has seen the steps before a `|`."""
 
 
 async def take_steps(story, steps):
@@ -427,8 +436,10 @@ async def outcome(kind, steps, hold):
         with IS_READER.set(True):
             call = peer.call(kind.__name__, **request, wait={"seconds": 20})
         await peer.stay(0.1, writable=True)
+        seen, _, steps = steps.rpartition("|")
         if hold and not has_stopped.is_set():
-            peer.node.install(peer.node.machine)  # wakes it for nothing
+            await take_steps(story, seen)
+            peer.node.install(peer.node.machine)  # wakes it, also if nothing has changed
             await peer.stay(0.1, writable=True)
         assert (call.done(), has_stopped.is_set()) == (False, bool(hold))
         await take_steps(story, steps)
@@ -455,5 +466,5 @@ def test_each_call_that_waits_has_its_cases():
 @in_virtual_time
 async def test_the_response_does_not_depend_on_where_the_reader_stands(kind, steps):
     holds = HOLDS if steps in kind.FAST_CASES else [None, *HOLDS]
-    for hold in holds:
+    for hold in HOLDS[-1:] if "|" in steps else holds:
         assert await outcome(kind, steps, hold) == (kind.CASES | kind.FAST_CASES)[steps], hold

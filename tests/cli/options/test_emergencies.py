@@ -61,7 +61,7 @@ OPTIONS = {
     "restore": "--passphrase-file {passphrase} --tls {tls} --node-id north "
     "--peer-listen 127.0.0.1:7777 --cell oak --force --engine-credentials {login}",
     "repair": "--data-dir {stopped} --force",
-    "access recover": "--name pat",
+    "access recover": "--name {name}",
     "clock confirm": RUNNING,
     "clock take-back": f"{RUNNING} --since 2020-01-01",
     "peers remove": RUNNING,
@@ -222,19 +222,20 @@ def test_repair(line, run, tmp_path, monkeypatch):
 
 @each_line("access recover")
 def test_access_recover(line, school, run, tmp_path):
-    peer, file = school.cluster.peer("n1"), tmp_path / "pat.json"
+    peer, file = school.cluster.peer("n1"), tmp_path / "operator.json"
+    name = "pat" if "--peer" in line else "lee"  # each line makes an operator of its own
     shutil.copytree(peer.data_dir / "tls", tmp_path / "tls")
     if "--peer" not in line:
         saved = {"node_id": "n1", "listen": peer.address, "peer_listen": peer.peer_address}
         saved["peers"] = [f"n1={peer.peer_address}"]
         lines = [f"{name} = {json.dumps(value)}\n" for name, value in saved.items()]
         (tmp_path / "serve.toml").write_text("".join(lines))
-    file.write_text(run(line, copy=tmp_path, peer=peer.peer_address))
+    file.write_text(run(line, name=name, copy=tmp_path, peer=peer.peer_address))
     file.chmod(0o600)
     assert payloads(school.cluster, credentials=file) == [b"essay"]
     found = run(
         "call AccessService/GetPrincipal {request} --credentials {file}",
-        request='{"principalId": "pat"}',
+        request=json.dumps({"principalId": name}),
         file=file,
     )
     assert "ROLE_OPERATOR" in found
