@@ -10,7 +10,8 @@ from gaia.session.v1 import session_pb2
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.raft.types import EntryKind
-from gaia_grpc.state.base.commands import CALENDAR_LEVEL, stamp
+from gaia_grpc.state.base.catching_up import UNLOGGED_MS
+from gaia_grpc.state.base.commands import CALENDAR_LEVEL, FEATURE_LEVEL, stamp
 from tests.state.access.school import TEACHER, School, digest, with_class
 from tests.state.harness import START_MS, Log
 from tests.state.metrics.lessons import Lesson
@@ -44,7 +45,7 @@ def is_read_as_expired(school, name):
     return found.credentials[0].expired
 
 
-def with_substitute(level=CALENDAR_LEVEL, lifetime_ms=12 * HOUR):
+def with_substitute(level=FEATURE_LEVEL, lifetime_ms=12 * HOUR):
     """Returns a school with a token that ends, and with history of ana."""
     school = with_class(level)
     school.do(put_principal={"principal_id": "sub", "role": TEACHER})
@@ -237,8 +238,8 @@ def test_a_repeated_skip_changes_nothing_and_a_clock_set_back_revives_nothing():
 
 
 @pytest.mark.parametrize("stopped", [False, True])
-def test_one_clock_alone_ends_tokens_at_once_and_erases_after_an_hour(stopped):
-    school = with_substitute()
+def test_at_level_14_one_clock_alone_ends_tokens_at_once_and_erases_after_an_hour(stopped):
+    school = with_substitute(CALENDAR_LEVEL)
     off_for(school, WEEKEND, clocks=1)
     school.advance(59 * MINUTE)
     assert works(school, "sub") == "CREDENTIAL_EXPIRED"
@@ -249,8 +250,8 @@ def test_one_clock_alone_ends_tokens_at_once_and_erases_after_an_hour(stopped):
     assert has_history(school) is stopped
 
 
-def test_no_outage_uses_up_the_hour_before_erasure_and_a_corrected_clock_stops_it():
-    school = with_substitute()
+def test_at_level_14_no_outage_uses_up_the_hour_before_erasure_and_a_corrected_clock_stops_it():
+    school = with_substitute(CALENDAR_LEVEL)
     off_for(school, 100 * DAY, clocks=1)
     off_for(school, 2 * HOUR, clocks=1)
     school.advance(2 * MINUTE)
@@ -263,14 +264,14 @@ def test_no_outage_uses_up_the_hour_before_erasure_and_a_corrected_clock_stops_i
 def test_a_very_long_skip_waits_for_an_operator_and_tokens_are_refused_meanwhile():
     school = with_substitute()
     off_for(school, 200 * DAY)
-    assert school.machine.elapsed_ms == START_MS
+    assert school.machine.elapsed_ms == START_MS + UNLOGGED_MS
     assert (works(school, "sub"), clock_alerts(school)) == ("CREDENTIAL_EXPIRED", ["behind"])
     assert is_read_as_expired(school, "sub")
     ending = {"principal_id": "sub", "token_sha256": digest("new"), "lifetime_ms": HOUR}
     assert school.refuse(issue_credential=ending).reason == "FAILED_PRECONDITION"
     change(school, "clock.max_skip", "201d")
     off_for(school, 200 * DAY)
-    assert school.machine.elapsed_ms == START_MS + 200 * DAY
+    assert school.machine.elapsed_ms == START_MS + UNLOGGED_MS + 200 * DAY
     assert (works(school, "sub"), clock_alerts(school)) == ("CREDENTIAL_EXPIRED", [])
     assert has_history(school)
     school.do(issue_credential=ending)
@@ -329,7 +330,7 @@ def renew(log, **fields):
     log.now_ms = max(log.now_ms, log.machine.elapsed_ms)
 
 
-@pytest.mark.parametrize("level", [CALENDAR_LEVEL - 1, CALENDAR_LEVEL])
+@pytest.mark.parametrize("level", [CALENDAR_LEVEL - 1, FEATURE_LEVEL])
 @pytest.mark.parametrize(("age_ms", "token"), [(HOUR, True), (30 * DAY, "CREDENTIAL_EXPIRED")])
 def test_a_backup_opens_whole_and_its_tokens_end_by_its_age(level, age_ms, token):
     school = with_substitute(level)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.state.base.commands import CLEANING_LEVEL
+from gaia_grpc.state.base.commands import CLEANING_LEVEL, FEATURE_LEVEL
 from gaia_grpc.state.cluster import FORMER_IDS_KEPT
 from gaia_grpc.state.spanning.cleaning import EVERY_MS
 from tests.state.answers.sets import NUMBER, OwnClass
@@ -120,11 +120,11 @@ def test_each_day_ends_with_one_cleaning_also_across_snapshots():
     assert (hours, log.machine.deletion_index) == ([24, 48, 72], 0)
 
 
-@pytest.mark.parametrize("level", [CLEANING_LEVEL - 1, CLEANING_LEVEL])
+@pytest.mark.parametrize("level", [CLEANING_LEVEL - 1, FEATURE_LEVEL])
 def test_a_restored_cluster_knows_its_last_ids(level):
     log = Log(level=level)
     ids = [log.machine.cluster_id, *(f"c-{number}" for number in range(FORMER_IDS_KEPT + 1))]
     for new in ids[1:]:
         log.do(restore_cluster={"cluster_id": new, "source_cluster_id": log.machine.cluster_id})
     former = restored(whole(log.machine)).former_cluster_ids
-    assert list(former) == (ids[1:-1] if level == CLEANING_LEVEL else [])
+    assert list(former) == (ids[1:-1] if level >= CLEANING_LEVEL else [])

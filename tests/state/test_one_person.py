@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from gaia_grpc.state.base.commands import ONE_PERSON_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, ONE_PERSON_LEVEL
 from tests.state.access.school import School
 from tests.state.answers.sets import CLOSED, NUMBER, TEXT
 from tests.state.snapshot_checks import check_restored
@@ -193,7 +193,7 @@ def test_exactly_the_writes_that_join_ids_are_refused_and_old_ones_stay_shared(s
         log.do(put_school={"school_id": school})
     for step in range(250):
         if step == 50:
-            log.do(raise_feature_level={"level": ONE_PERSON_LEVEL})
+            log.do(raise_feature_level={"level": FEATURE_LEVEL})
         rooms = stored(log)
         before = schools_by_person(rooms)
         command, wanted = random_write(draw, rooms)

@@ -6,7 +6,12 @@ from gaia.command.v1.command_pb2 import CatchUp
 from gaia.session.v1.session_pb2 import HEALTH_DEGRADED
 
 from gaia_grpc.state.base.calendar import MAX_GAPS
-from gaia_grpc.state.base.commands import LATER_DAYS_LEVEL, PROBATION_LEVEL, WORKERS_LEVEL
+from gaia_grpc.state.base.commands import (
+    FEATURE_LEVEL,
+    LATER_DAYS_LEVEL,
+    PROBATION_LEVEL,
+    WORKERS_LEVEL,
+)
 from tests.state.access.school import TEACHER, School, digest
 from tests.state.answers.quiz import Quiz
 from tests.state.harness import START_MS
@@ -153,7 +158,7 @@ def test_a_series_of_outages_does_not_put_erasing_off_for_ever(hours_a_week):
     assert "answers" not in school.kept()
 
 
-@pytest.mark.parametrize("level", [LATER_DAYS_LEVEL - 1, LATER_DAYS_LEVEL])
+@pytest.mark.parametrize("level", [LATER_DAYS_LEVEL - 1, FEATURE_LEVEL])
 @pytest.mark.parametrize(("period_ms", "on_ms"), [(7 * DAY, 45 * MINUTE), (DAY, 8 * HOUR)])
 def test_a_probation_ends_on_the_third_later_day_on_which_the_cluster_runs(level, period_ms, on_ms):
     school, kept = Clocked(level=level), []

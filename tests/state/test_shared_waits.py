@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.base.grants import ACCEPT_MS, MAX_ATTEMPTS
 from tests.state.locks.lock_log import Locks
 from tests.state.snapshot_checks import check_frozen, check_restored
@@ -129,7 +130,7 @@ def test_a_silent_peer_ends_no_wait_that_another_peer_shares(call):
     assert call.fetch(live)
 
 
-@pytest.mark.parametrize(("level", "kept_ms"), [(26, ACCEPT_MS), (27, 9_000)])
+@pytest.mark.parametrize(("level", "kept_ms"), [(26, ACCEPT_MS), (FEATURE_LEVEL, 9_000)])
 def test_a_slow_peer_gets_the_time_to_accept_that_it_asks_for(kind, level, kept_ms):
     call = kind(Locks(level=level))
     call.attempt(7, accept_ms=9_000)

@@ -7,7 +7,7 @@ from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
 from gaia_grpc.state.base import work
-from gaia_grpc.state.base.commands import SHARES_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.machine import StateMachine
 from gaia_grpc.state.metrics import sources, writer
 from gaia_grpc.state.requests import series
@@ -51,13 +51,13 @@ def past(lesson):
     return [counts(each.aggregate) for each in lesson.ask(get_history=asked).get_history.windows]
 
 
-@pytest.mark.parametrize("level", [SHARES_LEVEL - 1, SHARES_LEVEL])
+@pytest.mark.parametrize("level", [SHARES_LEVEL - 1, FEATURE_LEVEL])
 def test_batches_that_an_entry_leaves_have_no_trace(short_entries, level):
     lesson = Lesson(level=level)
     batches = three_errors(lesson)
     done = len(lesson.do(publish_metrics=packed(batches)).publish.results)
     assert done == len(lesson.windows()) == len(lesson.alerts())
-    assert (0 < done < 12) if level == SHARES_LEVEL else done == 12
+    assert (0 < done < 12) if level >= SHARES_LEVEL else done == 12
     statuses = [each.status for each in lesson.send(*batches)]
     assert statuses.count(metrics_pb2.BATCH_STATUS_ACCEPTED) == 12 - done
 

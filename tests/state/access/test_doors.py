@@ -4,7 +4,7 @@ import pytest
 from gaia.access.v1 import access_pb2
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.state.base.commands import DOORS_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import DOORS_LEVEL, FEATURE_LEVEL, SHARES_LEVEL
 from tests.state.access.school import APP, READER, with_class
 from tests.state.metrics.lessons import ROOM
 from tests.state.snapshots import restored, whole_snapshot
@@ -90,12 +90,12 @@ def test_the_questions_of_a_class_are_for_its_apps_and_for_those_of_all_classroo
     assert reasons("all") == reasons("web") == ["", ""]
 
 
-@pytest.mark.parametrize(("level", "room"), [(SHARES_LEVEL - 1, ""), (SHARES_LEVEL, "oak-5b")])
+@pytest.mark.parametrize(("level", "room"), [(SHARES_LEVEL - 1, ""), (FEATURE_LEVEL, "oak-5b")])
 def test_the_school_of_a_batch_decides_between_two_students_with_one_id(level, room):
     school = with_class(level)
     for name in ("elm", "oak"):
         school.do(put_school={"school_id": name})
-        roster = {"classroom_id": f"{name}-5b", "student_ids": ["17"]}
+        roster = {"classroom_id": f"{name}-5b", "student_ids": ["17"], "same_people": True}
         school.do(put_classroom=roster, school_id=name)
     school.add("all", APP, all_classrooms=True)
     with school.caller("all"):

@@ -4,7 +4,7 @@ import pytest
 from gaia.access.v1.access_pb2 import ROLE_CALLER, ROLE_READER
 from gaia.command.v1.query_pb2 import Query, QueryResult
 
-from gaia_grpc.state.base.commands import FOLLOW_LEVEL, TASK_SCHOOL_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, FOLLOW_LEVEL, TASK_SCHOOL_LEVEL
 from gaia_grpc.state.tasks import queries
 from gaia_grpc.state.tasks.lookup import TaskLookup
 from tests.state.access import test_callers as callers
@@ -125,7 +125,9 @@ def test_a_worker_signals_the_flows_of_its_school_and_its_own(shop):
         assert shop.refuse(cancel_task={"task_id": of_oak}).reason == "NOT_YOURS"
 
 
-@pytest.mark.parametrize(("level", "reason"), [(FOLLOW_LEVEL - 1, "NOT_YOURS"), (FOLLOW_LEVEL, "")])
+@pytest.mark.parametrize(
+    ("level", "reason"), [(FOLLOW_LEVEL - 1, "NOT_YOURS"), (FEATURE_LEVEL, "")]
+)
 def test_from_its_level_a_signal_needs_no_ownership_and_gives_none(level, reason):
     shop = Shop(level=level)
     assert signal(shop, shop.task_of("shop")) == reason

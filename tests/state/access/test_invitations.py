@@ -44,7 +44,7 @@ def test_ending_all_leaves_no_record_and_tells_the_peer():
     assert all(invite(school, f"n{at}").HasField("done") for at in range(MAX_INVITATIONS))
 
 
-@pytest.mark.parametrize(("level", "after_ms"), [(MEMORY_LEVEL - 1, 1_000), (MEMORY_LEVEL, 0)])
+@pytest.mark.parametrize(("level", "after_ms"), [(MEMORY_LEVEL - 1, 1_000), (FEATURE_LEVEL, 0)])
 def test_only_older_levels_advise_a_retry_when_there_is_no_room(level, after_ms):
     refusal = invite(full(level), "more").refusal
     assert (refusal.reason, refusal.retry_after_ms) == ("RESOURCE_EXHAUSTED", after_ms)

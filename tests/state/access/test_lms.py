@@ -139,7 +139,7 @@ def test_there_is_a_bound_and_a_feature_level():
     assert invite(School(), "a") == "CLUSTER_OPEN"
 
 
-@pytest.mark.parametrize(("level", "after_ms"), [(MEMORY_LEVEL - 1, 1_000), (MEMORY_LEVEL, 0)])
+@pytest.mark.parametrize(("level", "after_ms"), [(MEMORY_LEVEL - 1, 1_000), (FEATURE_LEVEL, 0)])
 def test_only_older_levels_advise_a_retry_at_the_bound_and_a_deletion_makes_room(level, after_ms):
     log, more = School(level=level).secure(), {"lms_id": "more", "secret_sha256": digest("more")}
     for number in range(MAX_LMS):
@@ -336,6 +336,6 @@ def test_groups_and_limits_change_and_end_with_the_membership():
     assert not change(log, add_teacher_ids=["aide"]).limited_teacher_ids
 
 
-@pytest.mark.parametrize(("level", "count"), [(LMS_LEVEL - 1, 4), (LMS_LEVEL, 2)])
+@pytest.mark.parametrize(("level", "count"), [(LMS_LEVEL - 1, 4), (FEATURE_LEVEL, 2)])
 def test_groups_count_from_their_feature_level(level, count):
     assert len(seen_by(with_groups(level), "aide")) == count

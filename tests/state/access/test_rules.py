@@ -6,6 +6,7 @@ import pytest
 from gaia.command.v1 import command_pb2
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.state.access.school import TEACHER, WORKER, School, digest, with_class
 from tests.state.metrics.lessons import ROOM
 
@@ -277,7 +278,7 @@ def test_22_a_student_who_left_the_roster_is_gone_for_the_teacher_only() -> None
     assert school.windows()
 
 
-@pytest.mark.parametrize(("level", "hidden"), [(13, 4), (14, 3)])
+@pytest.mark.parametrize(("level", "hidden"), [(13, 4), (FEATURE_LEVEL, 3)])
 def test_a_new_teacher_sees_what_is_measured_from_then_on(level: int, hidden: int) -> None:
     school = with_class(level)
     for _ in range(3):
@@ -369,7 +370,7 @@ def test_24_an_app_sends_only_live_metrics_of_its_class(fields: dict[str, str]) 
         assert school.errors(1, **fields).reason == "NOT_YOUR_CLASS"
 
 
-@pytest.mark.parametrize(("level", "cause"), [(13, ""), (14, "CLASS_NOT_IN_TOKEN")])
+@pytest.mark.parametrize(("level", "cause"), [(13, ""), (FEATURE_LEVEL, "CLASS_NOT_IN_TOKEN")])
 def test_an_app_is_told_whether_its_token_or_the_roster_is_the_cause(level, cause):
     school = with_class(level)
     school.do(change_classroom={"classroom_id": "room-2", "add_student_ids": ["ana"]})

@@ -6,7 +6,7 @@ from gaia.access.v1 import access_pb2
 from gaia_grpc.common.ids import is_plain_id
 from gaia_grpc.state.access.record import signed_in_id
 from gaia_grpc.state.access.table import SIGN_IN_MS
-from gaia_grpc.state.base.commands import LEAVING_LEVEL, TERM_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LEAVING_LEVEL, TERM_LEVEL
 from tests.state.access.school import OPERATOR, digest, with_class
 from tests.state.metrics.lessons import ROOM
 from tests.state.snapshot_checks import restored, whole
@@ -119,7 +119,7 @@ def test_an_address_matches_in_any_case_unless_two_ids_differ_only_by_it(school)
     assert classes_of(school, "left") == ["8d"]
 
 
-@pytest.mark.parametrize(("level", "url"), [(LEAVING_LEVEL - 1, ""), (LEAVING_LEVEL, "https://a")])
+@pytest.mark.parametrize(("level", "url"), [(LEAVING_LEVEL - 1, ""), (FEATURE_LEVEL, "https://a")])
 def test_a_roster_keeps_the_address_of_its_list_from_its_level_on(level, url):
     school = with_class(level)
     school.do(change_classroom={"classroom_id": ROOM, "members_url": "https://a"})

@@ -5,7 +5,7 @@ from gaia.alert.v1.alert_pb2 import ALERT_STATE_OPEN
 from gaia.command.v1 import query_pb2
 
 from gaia_grpc.state.base import page_tokens
-from gaia_grpc.state.base.commands import LATE_BATCH_LEVEL, RECORD_RIGHTS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LATE_BATCH_LEVEL, RECORD_RIGHTS_LEVEL
 from gaia_grpc.state.base.refusal import INVALID_ARGUMENT, NOT_FOUND
 from tests.state.access.school import with_class
 from tests.state.metrics.lessons import ROOM, counts
@@ -16,7 +16,7 @@ BEFORE = RECORD_RIGHTS_LEVEL - 1
 FIVE = (4, 3, 2, 1, 0)
 
 
-def shared_student(level=RECORD_RIGHTS_LEVEL):
+def shared_student(level=FEATURE_LEVEL):
     """Returns a school in which ana is in kim's classroom and in lee's."""
     school = with_class(level)
     school.do(change_classroom={"classroom_id": OTHER, "add_student_ids": ["ana"]})
@@ -69,7 +69,7 @@ def test_a_page_token_without_a_number_is_refused(name):
 
 
 @pytest.mark.parametrize(
-    ("level", "outcome"), [(BEFORE, (OTHER, 2, "kim")), (RECORD_RIGHTS_LEVEL, (ROOM, 0, ""))]
+    ("level", "outcome"), [(BEFORE, (OTHER, 2, "kim")), (FEATURE_LEVEL, (ROOM, 0, ""))]
 )
 def test_an_intervention_stays_in_the_classroom_of_its_teacher(level, outcome):
     school = shared_student(level)
@@ -113,7 +113,7 @@ def test_a_teacher_of_two_classes_files_a_visit_where_the_student_works():
     assert filed == [OTHER, ROOM]
 
 
-@pytest.mark.parametrize(("level", "filed"), [(BEFORE, ""), (RECORD_RIGHTS_LEVEL, ROOM)])
+@pytest.mark.parametrize(("level", "filed"), [(BEFORE, ""), (FEATURE_LEVEL, ROOM)])
 def test_a_teacher_lists_the_own_intervention_for_a_student_without_metrics(level, filed):
     school = shared_student(level)
     found = visit(school).intervention
@@ -125,7 +125,7 @@ def test_a_teacher_lists_the_own_intervention_for_a_student_without_metrics(leve
 
 
 @pytest.mark.parametrize(
-    ("level", "seen"), [(BEFORE, {"correct": 1, "error": 2}), (RECORD_RIGHTS_LEVEL, {"correct": 1})]
+    ("level", "seen"), [(BEFORE, {"correct": 1, "error": 2}), (FEATURE_LEVEL, {"correct": 1})]
 )
 def test_a_window_begins_anew_in_another_classroom_and_the_history_loses_nothing(level, seen):
     school = shared_student(level)
@@ -152,7 +152,7 @@ def test_a_snapshot_during_a_move_holds_the_window_as_it_was():
     assert whole_snapshot(restored(after)) == after != before
 
 
-@pytest.mark.parametrize(("level", "followed"), [(BEFORE, 1), (RECORD_RIGHTS_LEVEL, 0)])
+@pytest.mark.parametrize(("level", "followed"), [(BEFORE, 1), (FEATURE_LEVEL, 0)])
 def test_an_alert_does_not_take_its_figures_to_another_classroom(level, followed):
     school = shared_student(level)
     school.errors(*FIVE)

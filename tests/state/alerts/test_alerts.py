@@ -95,7 +95,7 @@ def test_errors_over_several_batches_raise_one_alert_step_by_step() -> None:
 # --- the content of an alert ---------------------------------------------------------------------
 
 
-def test_an_alert_says_what_it_saw_and_how_sure_it_is() -> None:
+def test_at_level_2_an_alert_says_what_it_saw_and_how_sure_it_is() -> None:
     lesson = Lesson(level=2)
     lesson.publish([("correct", 1, lesson.now_ms - 100_000)] * 2)
     lesson.errors(*FIVE)
@@ -115,7 +115,7 @@ def test_an_alert_says_what_it_saw_and_how_sure_it_is() -> None:
     assert alert.evidence[3].contribution > 0
 
 
-def test_nothing_right_and_half_errors_in_words() -> None:
+def test_at_level_2_nothing_right_and_half_errors_are_put_in_words() -> None:
     lesson = Lesson(("alert.errors_window", "90s"), ("alert.critical_streak", "100"), level=2)
     lesson.publish([("error", 2.5, lesson.now_ms - age * 1_000) for age in range(4)])
     (alert,) = lesson.alerts()

@@ -4,7 +4,7 @@ import pytest
 from gaia.alert.v1 import alert_pb2
 from gaia.lesson.v1 import lesson_pb2
 
-from gaia_grpc.state.base.commands import HELP_LEVEL, LATER_REQUESTS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, HELP_LEVEL, LATER_REQUESTS_LEVEL
 from gaia_grpc.state.detector.patterns import HELP_HOLDS_MS
 from tests.state.access.school import with_class
 from tests.state.metrics.lessons import ROOM, Lesson
@@ -15,7 +15,7 @@ ACKNOWLEDGED, ESCALATED = alert_pb2.ALERT_STATE_ACKNOWLEDGED, alert_pb2.ALERT_ST
 MINUTE_MS = 60_000
 
 
-def lesson_of(level: int = HELP_LEVEL, *settings: tuple[str, str]) -> Lesson:
+def lesson_of(*settings: tuple[str, str], level: int = FEATURE_LEVEL) -> Lesson:
     lesson = Lesson(("detector.min_decisions", "1000"), *settings, level=level)
     lesson.do(put_classroom={"classroom_id": "5b", "teacher_ids": ["kim"]})
     return lesson
@@ -51,7 +51,7 @@ def test_requests_of_one_student_in_one_app_are_one_alert() -> None:
 
 
 def test_a_request_needs_no_place_in_the_push_budget() -> None:
-    lesson = lesson_of(HELP_LEVEL, ("alert.push_budget", "1"))
+    lesson = lesson_of(("alert.push_budget", "1"))
     lesson.errors(40, 30, 20, 10, 0, classroom_id="5b")
     for number in range(3):
         ask(lesson, student=f"pupil-{number}")
@@ -115,7 +115,7 @@ def test_a_request_with_the_value_0_is_none() -> None:
 
 
 def test_below_the_level_a_request_is_no_alert() -> None:
-    lesson = lesson_of(HELP_LEVEL - 1)
+    lesson = lesson_of(level=HELP_LEVEL - 1)
     ask(lesson)
     assert requests(lesson) == []
 
@@ -137,11 +137,11 @@ def waits(lesson: Lesson) -> bool:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("level", [LATER_REQUESTS_LEVEL - 1, LATER_REQUESTS_LEVEL])
+@pytest.mark.parametrize("level", [LATER_REQUESTS_LEVEL - 1, FEATURE_LEVEL])
 @pytest.mark.parametrize(("command", "fields"), [*ENDS, MUTES[1]])
 @pytest.mark.parametrize("until", ["before the first", "between", "at the last", "absent"])
 def test_an_action_answers_only_the_requests_up_to_its_time(until, command, fields, level):
-    lesson = lesson_of(level)
+    lesson = lesson_of(level=level)
     lesson.advance(MINUTE_MS)
     times = {"absent": 0, "before the first": lesson.now_ms - 1, "between": lesson.now_ms + 5_000}
     ask(lesson, ago_ms=2_000)
@@ -151,14 +151,14 @@ def test_an_action_answers_only_the_requests_up_to_its_time(until, command, fiel
         ask(lesson)
     lesson.advance(10_000)
     lesson.do(**{command: fields | {"answers_until_ms": times[until]}})
-    is_later = level == LATER_REQUESTS_LEVEL and until in ("before the first", "between")
+    is_later = level >= LATER_REQUESTS_LEVEL and until in ("before the first", "between")
     assert waits(lesson) == is_later
     check_restored(lesson.entries, len(lesson.entries) - 1)
 
 
 @pytest.mark.parametrize(("command", "fields"), ENDS)
 def test_a_later_request_that_arrives_after_the_note_opens_an_alert(command, fields):
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     lesson.advance(MINUTE_MS)
     lesson.do(**{command: fields | {"answers_until_ms": lesson.now_ms - 10_000}})
@@ -169,7 +169,7 @@ def test_a_later_request_that_arrives_after_the_note_opens_an_alert(command, fie
 
 
 def test_a_visit_takes_back_its_acknowledgement_of_a_later_request():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     lesson.advance(MINUTE_MS)
     until = {"answers_until_ms": lesson.now_ms - 1}
     ask(lesson)
@@ -182,7 +182,7 @@ def test_a_visit_takes_back_its_acknowledgement_of_a_later_request():
 
 @pytest.mark.parametrize("fields", [VISIT, VISIT | BY_KIM])
 def test_the_record_counts_a_later_request_as_not_answered(fields):
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     lesson.do(put_classroom={"classroom_id": "5b", "teacher_ids": ["kim"], "student_ids": ["ana"]})
     for student in ("ana", "ben", "cy"):
         ask(lesson, metric_type="correct", student=student)
@@ -198,10 +198,10 @@ def test_the_record_counts_a_later_request_as_not_answered(fields):
     assert len(ana.visits) == 1
 
 
-@pytest.mark.parametrize("level", [LATER_REQUESTS_LEVEL - 1, LATER_REQUESTS_LEVEL])
+@pytest.mark.parametrize("level", [LATER_REQUESTS_LEVEL - 1, FEATURE_LEVEL])
 @pytest.mark.parametrize(("command", "fields"), MUTES)
 def test_new_requests_end_a_mute_with_one_push(command, fields, level):
-    lesson = lesson_of(level)
+    lesson = lesson_of(level=level)
     ask(lesson)
     lesson.advance(MINUTE_MS)
     lesson.do(**{command: fields})
@@ -210,7 +210,7 @@ def test_new_requests_end_a_mute_with_one_push(command, fields, level):
     for _ in range(20):
         lesson.advance(5_000)
         ask(lesson)
-    ends_mute = level == LATER_REQUESTS_LEVEL
+    ends_mute = level >= LATER_REQUESTS_LEVEL
     assert waits(lesson) == ends_mute
     assert lesson.changes()[2:] == ["PUSHED"] * ends_mute
     check_restored(lesson.entries, 5)
@@ -218,7 +218,7 @@ def test_new_requests_end_a_mute_with_one_push(command, fields, level):
 
 def test_a_visit_answers_the_earlier_request_in_one_app_and_not_the_later_in_another():
     for earlier, later in (("math", "typing"), ("typing", "math")):
-        lesson = lesson_of(LATER_REQUESTS_LEVEL)
+        lesson = lesson_of()
         ask(lesson, app=later)
         ask(lesson, app=earlier)
         lesson.advance(10_000)
@@ -229,7 +229,7 @@ def test_a_visit_answers_the_earlier_request_in_one_app_and_not_the_later_in_ano
 
 
 def test_a_visit_about_an_ended_request_leaves_a_later_one_open():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     lesson.do(resolve_alert=BY_KIM)
     lesson.advance(10_000)
@@ -257,7 +257,7 @@ def test_a_visit_answers_no_request_in_a_classroom_of_another_teacher():
 
 
 def test_a_visit_acknowledges_the_alert_of_a_pattern_beside_a_later_request():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     lesson.errors(2, 1, 0, classroom_id="5b")
     lesson.advance(10_000)
     ask(lesson)
@@ -266,7 +266,7 @@ def test_a_visit_acknowledges_the_alert_of_a_pattern_beside_a_later_request():
 
 
 def test_a_visit_that_names_a_later_request_leaves_it_as_it_is():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     lesson.do(record_intervention=VISIT | BY_KIM | {"answers_until_ms": lesson.now_ms - 1})
     assert lesson.changes() == ["OPENED"]
@@ -274,14 +274,14 @@ def test_a_visit_that_names_a_later_request_leaves_it_as_it_is():
 
 @pytest.mark.parametrize(("command", "fields"), [*ENDS[1:], MUTES[1]])
 def test_the_time_of_an_action_spares_no_alert_of_a_pattern(command, fields):
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     lesson.errors(2, 1, 0, classroom_id="5b")
     lesson.do(**{command: fields | {"answers_until_ms": lesson.now_ms - MINUTE_MS}})
     assert not waits(lesson)
 
 
 def test_the_time_of_an_action_does_not_shorten_the_cooldown_of_a_pattern():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     lesson.errors(2, 1, 0, classroom_id="5b")
     lesson.do(resolve_alert=BY_KIM | {"answers_until_ms": lesson.now_ms - 10 * MINUTE_MS})
     lesson.errors(0, classroom_id="5b")
@@ -290,7 +290,7 @@ def test_the_time_of_an_action_does_not_shorten_the_cooldown_of_a_pattern():
 
 @pytest.mark.parametrize(("command", "fields"), ENDS)
 def test_an_action_with_a_time_ahead_of_the_clock_answers_no_future_request(command, fields):
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     lesson.do(**{command: fields | {"answers_until_ms": lesson.now_ms + MINUTE_MS}})
     lesson.advance(1_000)
@@ -300,12 +300,12 @@ def test_an_action_with_a_time_ahead_of_the_clock_answers_no_future_request(comm
 
 @pytest.mark.parametrize(("command", "fields"), ENDS)
 @pytest.mark.parametrize(
-    ("level", "has_time"), [(LATER_REQUESTS_LEVEL, False), (LATER_REQUESTS_LEVEL - 1, True)]
+    ("level", "has_time"), [(FEATURE_LEVEL, False), (LATER_REQUESTS_LEVEL - 1, True)]
 )
 def test_without_a_time_that_counts_an_action_answers_requests_on_their_way(
     level, has_time, command, fields
 ):
-    lesson = lesson_of(level)
+    lesson = lesson_of(level=level)
     ask(lesson)
     lesson.advance(MINUTE_MS)
     lesson.do(**{command: fields | {"answers_until_ms": (lesson.now_ms - 10_000) * has_time}})
@@ -314,7 +314,7 @@ def test_without_a_time_that_counts_an_action_answers_requests_on_their_way(
 
 
 def test_a_visit_in_a_replay_leaves_its_later_request_and_the_live_one():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson, timeline_id="replay")
     ask(lesson, ago_ms=9_000)
     visit = VISIT | BY_KIM | {"timeline_id": "replay"}
@@ -326,7 +326,7 @@ def test_a_visit_in_a_replay_leaves_its_later_request_and_the_live_one():
 
 @pytest.mark.parametrize(("command", "fields"), MUTES)
 def test_a_copy_of_the_request_or_one_in_another_app_ends_no_mute(command, fields):
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     lesson.advance(1_000)
     lesson.do(**{command: fields})
@@ -337,7 +337,7 @@ def test_a_copy_of_the_request_or_one_in_another_app_ends_no_mute(command, field
 
 @pytest.mark.parametrize(("command", "fields"), MUTES)
 def test_a_request_that_ends_a_mute_is_escalated_two_minutes_later(command, fields):
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     lesson.do(**{command: fields})
     lesson.advance(3 * MINUTE_MS)
@@ -351,7 +351,7 @@ def test_a_request_that_ends_a_mute_is_escalated_two_minutes_later(command, fiel
 
 
 def test_a_request_that_ends_a_snooze_leaves_an_escalated_alert_with_its_second_teacher():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     lesson.advance(3 * MINUTE_MS)
     lesson.do(snooze_alert=MUTES[1][1])
@@ -361,7 +361,7 @@ def test_a_request_that_ends_a_snooze_leaves_an_escalated_alert_with_its_second_
 
 
 def test_a_request_after_a_mute_does_not_move_its_end():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     ask(lesson)
     end_ms = lesson.do(acknowledge_alert=BY_KIM).alert.muted_until_ms
     lesson.advance(end_ms - lesson.now_ms)
@@ -371,7 +371,7 @@ def test_a_request_after_a_mute_does_not_move_its_end():
 
 
 def test_a_mute_at_the_start_of_a_replay_ends_at_no_negative_time():
-    lesson = lesson_of(LATER_REQUESTS_LEVEL)
+    lesson = lesson_of()
     lesson.publish([("help", 1, 1_000)], timeline_id="replay", sent_at_ms=1_000)
     lesson.do(acknowledge_alert=BY_KIM)
     lesson.publish([("help", 1, 2_000)], timeline_id="replay", sent_at_ms=2_000)

@@ -3,7 +3,7 @@
 import pytest
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.base.commands import EMPTY_WINDOW_LEVEL
+from gaia_grpc.state.base.commands import EMPTY_WINDOW_LEVEL, FEATURE_LEVEL
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_equal, check_restored, restored, whole
 
@@ -99,7 +99,7 @@ def test_it_holds_a_patterns_alert_and_opens_none_beside_it() -> None:
     assert alert.state == RESOLVED
 
 
-@pytest.mark.parametrize("level", [EMPTY_WINDOW_LEVEL - 1, EMPTY_WINDOW_LEVEL])
+@pytest.mark.parametrize("level", [EMPTY_WINDOW_LEVEL - 1, FEATURE_LEVEL])
 @pytest.mark.parametrize("timeline_id", ["", "replay"])
 @pytest.mark.parametrize(
     "settings",

@@ -2,7 +2,7 @@
 
 from gaia.alert.v1 import alert_pb2
 
-from gaia_grpc.state.base.commands import MOVES_LEVEL, SNOOZED_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, MOVES_LEVEL
 from tests.state.metrics.lessons import Lesson
 from tests.state.snapshot_checks import check_restored
 
@@ -10,7 +10,7 @@ FIVE = (40, 30, 20, 10, 0)
 OPEN, RESOLVED = alert_pb2.ALERT_STATE_OPEN, alert_pb2.ALERT_STATE_RESOLVED
 
 
-def two_rooms(level: int = MOVES_LEVEL) -> Lesson:
+def two_rooms(level: int = FEATURE_LEVEL) -> Lesson:
     """Kim teaches 5b, where ana struggles, and lee teaches 6a."""
     lesson = Lesson(("detector.min_decisions", "1000"), level=level)
     lesson.do(put_classroom={"classroom_id": "5b", "teacher_ids": ["kim"]})
@@ -39,7 +39,7 @@ def test_the_alert_opens_in_the_new_classroom_and_closes_in_the_old_one() -> Non
 
 
 def test_a_snooze_stays_in_the_old_classroom() -> None:
-    lesson = two_rooms(SNOOZED_LEVEL)
+    lesson = two_rooms()
     lesson.do(snooze_alert={"alert_id": "alert-1", "teacher_id": "kim", "duration_ms": 300_000})
     lesson.advance(1_000)
     lesson.publish([("keypress", 1, lesson.now_ms)], classroom_id="6a")

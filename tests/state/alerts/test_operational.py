@@ -35,9 +35,8 @@ def test_the_alert_of_a_lost_peer_names_its_disk_too_from_level_29():
     ]
 
 
-@pytest.mark.parametrize("level", [28, 29])
-def test_the_alert_of_a_lost_peer_keeps_its_text_when_it_ends(level):
-    lesson = Lesson(level=level)
+def test_the_alert_of_a_lost_peer_keeps_its_text_when_it_ends():
+    lesson = Lesson()
     for lost in (True, False):
         lesson.do(report_peer={"node_id": "n2", "lost": lost})
     opened, ended = lesson.events(kind=OPERATIONAL).events

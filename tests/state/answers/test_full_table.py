@@ -7,7 +7,7 @@ from gaia.answer.v1 import answer_pb2
 
 from gaia_grpc.state.answers.expiry import SPARED_MS, Expiry
 from gaia_grpc.state.answers.table import AnswerTable
-from gaia_grpc.state.base.commands import RESULTS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, RESULTS_LEVEL
 from tests.state.answers.quiz import Quiz
 from tests.state.answers.sets import CLOSED, FREE, NUMBER, OPEN, TEXT, OwnClass
 from tests.state.snapshots import restored
@@ -42,7 +42,7 @@ def set_state(room, set_id, state):
     room.do(put_set=room.new_set(found.questions, state=state, **named))
 
 
-@pytest.mark.parametrize("level", [32, 33])
+@pytest.mark.parametrize("level", [32, FEATURE_LEVEL])
 def test_unmarked_homework_stays_and_new_answers_are_refused_until_it_is_marked(bound, level):
     room = OwnClass(questions=[TEXT, FREE], level=level)
     today = room.do(put_set=room.new_set([NUMBER])).question_set.question_ids[0]
@@ -190,7 +190,7 @@ def test_no_history_loses_an_unmarked_answer_or_changes_a_result(bound, monkeypa
     sets, evicted, make_room = [room.set], [], Expiry.make_room
     for _ in range(60):
         act(room, source, sets)
-    room.do(raise_feature_level={"level": 33})
+    room.do(raise_feature_level={"level": FEATURE_LEVEL})
     bound(table(room).store.size_bytes + 25_000)
 
     def outcomes():

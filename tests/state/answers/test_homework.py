@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.state.base.commands import HOME_LEVEL, OVERTIME_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, HOME_LEVEL, OVERTIME_LEVEL
 from tests.state.access.school import digest
 from tests.state.answers.sets import CLOSED, DRAFT, NUMBER, OPEN, OwnClass
 
@@ -109,13 +109,13 @@ def test_a_replaced_link_ends_and_a_sign_out_keeps_the_link(room):
     assert all(room.holds(name, key_of(room, each)) for name, each in new.items())
 
 
-@pytest.mark.parametrize("level", [HOME_LEVEL - 1, HOME_LEVEL])
+@pytest.mark.parametrize("level", [HOME_LEVEL - 1, FEATURE_LEVEL])
 def test_signing_the_room_out_leaves_devices_at_home_alone(level):
     room = OwnClass(level=level)
     key = key_of(room, links_of(room)["Ana"])
     room.join("tablet")
     room.do(free_names={**room.room, "everybody": True})
-    assert (room.holds(key="tablet"), room.holds(key=key)) == (False, level == HOME_LEVEL)
+    assert (room.holds(key="tablet"), room.holds(key=key)) == (False, level >= HOME_LEVEL)
 
 
 def test_links_end_half_a_year_after_the_last_homework(room):
@@ -198,7 +198,7 @@ def test_a_student_learns_how_many_closed_sets_are_not_listed(room):
     assert (len(work.closed_sets), work.more_closed_sets) == (20, 3)
 
 
-@pytest.mark.parametrize("level", [HOME_LEVEL - 1, HOME_LEVEL])
+@pytest.mark.parametrize("level", [HOME_LEVEL - 1, FEATURE_LEVEL])
 def test_a_tablet_that_sleeps_as_its_week_ends_stays_signed_in(level):
     room = OwnClass(level=level)
     room.do(open_join={**room.room, "code": "WEEK", "stay": "STAY_WEEK"})
@@ -207,7 +207,7 @@ def test_a_tablet_that_sleeps_as_its_week_ends_stays_signed_in(level):
     room.report(room.place(key="key"))
     room.report(room.place(key="key", online=False))
     room.wait(12 * MINUTE_MS)
-    assert room.holds() == (level == HOME_LEVEL)
+    assert room.holds() == (level >= HOME_LEVEL)
     room.do(end_lesson=room.room)
     room.wait(5 * MINUTE_MS)
     assert not room.holds()
@@ -221,7 +221,7 @@ def test_only_the_teachers_of_a_class_get_its_links(room):
         assert room.assign(due_ms=room.now_ms + DAY_MS) == "NOT_FOUND"
 
 
-@pytest.mark.parametrize("level", [OVERTIME_LEVEL - 1, OVERTIME_LEVEL])
+@pytest.mark.parametrize("level", [OVERTIME_LEVEL - 1, FEATURE_LEVEL])
 def test_no_hold_ends_during_a_lesson(level):
     room = OwnClass(("answer.max_attempts", "100"), level=level)
     room.join("ana")
@@ -232,7 +232,7 @@ def test_no_hold_ends_during_a_lesson(level):
         for name in ("Ana", "Ben"):
             room.hand_in("1", name=name)
         room.wait(4 * MINUTE_MS)
-    assert (room.holds(key="ana"), room.holds("Cem", "absent")) == (level == OVERTIME_LEVEL, False)
+    assert (room.holds(key="ana"), room.holds("Cem", "absent")) == (level >= OVERTIME_LEVEL, False)
     room.snapshot()
     room.wait(15 * MINUTE_MS)
     assert not room.holds(key="ana")

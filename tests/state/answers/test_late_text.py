@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.state.base.commands import LEAVING_LEVEL, STUDENT_TASKS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LEAVING_LEVEL, STUDENT_TASKS_LEVEL
 from tests.state.access.school import APP, TEACHER
 from tests.state.answers.quiz import ROOM, WRONG, Quiz
 from tests.state.answers.test_privacy import DAY_MS, SECRET
@@ -58,7 +58,7 @@ def test_text_about_a_classmate_costs_no_snapshot(kind):
     assert quiz.machine.deletion_index == deletion_index
 
 
-@pytest.mark.parametrize(("level", "later_ms"), [(LEAVING_LEVEL - 1, 1), (LEAVING_LEVEL, DAY_MS)])
+@pytest.mark.parametrize(("level", "later_ms"), [(LEAVING_LEVEL - 1, 1), (FEATURE_LEVEL, DAY_MS)])
 def test_nor_does_any_at_an_older_level_or_a_day_later(level, later_ms):
     quiz, _, command = under_way("proposal", level=level)
     quiz.do(delete_student_data={"student_id": "ana"})
@@ -68,14 +68,14 @@ def test_nor_does_any_at_an_older_level_or_a_day_later(level, later_ms):
     assert quiz.machine.deletion_index == deletion_index
 
 
-@pytest.mark.parametrize("level", [STUDENT_TASKS_LEVEL - 1, STUDENT_TASKS_LEVEL])
+@pytest.mark.parametrize("level", [STUDENT_TASKS_LEVEL - 1, FEATURE_LEVEL])
 def test_text_for_a_task_that_is_gone_marks_the_log_from_its_level_on(level):
     quiz = Quiz(level=level)
     quiz.do(delete_student_data={"student_id": "ana"})
     claim = {"task_id": "t-000000000099", "claim_token": 1, "session_id": quiz.grader}
     quiz.refuse(fail_task=claim | {"error": SECRET})
     is_marked = quiz.machine.deletion_index == quiz.machine.applied_index
-    assert is_marked == (level == STUDENT_TASKS_LEVEL)
+    assert is_marked == (level >= STUDENT_TASKS_LEVEL)
 
 
 def about_both(kind, order):

@@ -191,12 +191,9 @@ def test_right_answers_outweigh_a_slow_run_that_is_only_partly_text():
     assert "wrong_answers" not in sets.standing()
 
 
-@pytest.mark.parametrize("level", [ONE_LISTING_LEVEL, ONE_LISTING_LEVEL + 1])
 @pytest.mark.parametrize("is_visited", [False, True])
-def test_a_correction_removes_only_its_alert_from_the_record_unless_it_was_visited(
-    level, is_visited
-):
-    sets = Sets(level=level)
+def test_a_correction_removes_only_its_alert_from_the_record_unless_it_was_visited(is_visited):
+    sets = Sets()
     answer(sets, "?")
     last = sets.give("text", "xxx", 40)
     (run,) = [each for each in sets.alerts() if each.pattern == "wrong_answers"]

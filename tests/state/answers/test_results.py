@@ -9,7 +9,7 @@ from gaia.answer.v1.answer_pb2 import OUTCOME_RECEIVED as RECEIVED
 from gaia.answer.v1.answer_pb2 import OUTCOME_UNMARKED as UNMARKED
 from gaia.answer.v1.answer_pb2 import OUTCOME_WRONG as WRONG
 
-from gaia_grpc.state.base.commands import NEW_START_LEVEL, RESULTS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, NEW_START_LEVEL, RESULTS_LEVEL
 from tests.state.answers.sets import CHOICE, CLOSED, FREE, NUMBER, OPEN, TEXT, OwnClass
 from tests.state.snapshot_checks import check_frozen, check_restored
 from tests.state.snapshots import restored
@@ -69,7 +69,7 @@ def test_a_result_follows_marks_and_a_corrected_key(room):
     assert score(room.results()[0]) == (2, 3, 1)
 
 
-@pytest.mark.parametrize(("level", "deleted"), [(32, WRONG), (33, UNMARKED)])
+@pytest.mark.parametrize(("level", "deleted"), [(32, WRONG), (FEATURE_LEVEL, UNMARKED)])
 def test_a_wrong_try_hides_no_earlier_one_without_a_mark(level, deleted):
     room = OwnClass(level=level, questions=(TEXT,))
     room.hand_in("It is light")

@@ -14,15 +14,15 @@ LESSON = [
     ("response_time", 9_000.0), ("accuracy", 0.1), ("error", 1.0), ("error", 1.0), ("pause", 40.0),
 ]  # fmt: skip
 OTHERS = {
-    "error": "Incorrect", "correct": "RIGHT", "keypress": "keyPress", "hint": "HelpRequest",
+    "error": "Incorrect", "correct": "RIGHT", "keypress": "keyPress", "hint": "HintRequest",
     "response_time": "responseTime", "accuracy": "Accuracy", "backspace": "BackSpace",
     "pause": "Pause",
 }  # fmt: skip
 
 
-def taught(spelled: dict[str, str], level: int = SPELLINGS_LEVEL) -> Lesson:
+def taught(spelled: dict[str, str]) -> Lesson:
     """A lesson whose app spells the types in this way."""
-    lesson = Lesson(level=level)
+    lesson = Lesson()
     for kind, value in LESSON * 3:
         lesson.publish([(spelled.get(kind, kind), value, lesson.now_ms)])
         lesson.advance(5_000)

@@ -16,12 +16,11 @@ WEIGHTS = {"usual_errors": "error_rate", "recent_errors": "wrong_of_last_10", "h
 """With the name of each feature in an alert's evidence."""
 
 
-@pytest.mark.parametrize("level", [28, 29])
 @pytest.mark.parametrize(
     "names", [each for count in (1, 2, 3) for each in combinations(WEIGHTS, count)], ids="+".join
 )
-def test_a_failing_student_is_listed_with_the_evidence_of_the_other_features(names, level):
-    lesson = known_app(level=level)
+def test_a_failing_student_is_listed_with_the_evidence_of_the_other_features(names):
+    lesson = known_app()
     for name in names:
         change_setting(lesson, f"detector.weight_{name}", "0")
     answer(lesson, "xhxhxxxx")

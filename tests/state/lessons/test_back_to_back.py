@@ -6,7 +6,7 @@ import pytest
 from gaia.alert.v1.alert_pb2 import SEVERITY_MEDIUM
 from gaia.lesson.v1.lesson_pb2 import LESSON_STATE_ENDED_BY_TEACHER, LESSON_STATE_RUNNING
 
-from gaia_grpc.state.base.commands import NEXT_LESSON_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, NEXT_LESSON_LEVEL
 from tests.state.answers.sets import CODE, DRAFT, NUMBER, OPEN, TEXT, OwnClass
 from tests.state.snapshot_checks import check_frozen
 from tests.support.quick_run import few
@@ -85,7 +85,7 @@ def test_whatever_came_before_the_end_those_who_fail_after_it_are_listed(seed):
     room.snapshot()
 
 
-@pytest.mark.parametrize("level", [NEXT_LESSON_LEVEL - 1, NEXT_LESSON_LEVEL])
+@pytest.mark.parametrize("level", [NEXT_LESSON_LEVEL - 1, FEATURE_LEVEL])
 def test_a_slow_run_of_wrong_answers_has_no_quiet_time_in_the_next_lesson(level):
     room = first_lesson(level=level)
     fail(room, ["Ana"], 1, 100_000, times=3)
@@ -94,7 +94,7 @@ def test_a_slow_run_of_wrong_answers_has_no_quiet_time_in_the_next_lesson(level)
     fail(room, ["Ana"], 2, 70_000, times=2)
     assert listed(room) == set()
     fail(room, ["Ana"], 2, 70_000, times=1)
-    assert listed(room) == ({"Ana"} if level == NEXT_LESSON_LEVEL else set())
+    assert listed(room) == ({"Ana"} if level >= NEXT_LESSON_LEVEL else set())
 
 
 def test_a_student_who_missed_the_ended_lesson_keeps_her_one_alert():

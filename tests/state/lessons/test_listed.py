@@ -2,6 +2,7 @@
 
 import pytest
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.lessons import table
 from gaia_grpc.state.lessons.queries import _unanswered
 from gaia_grpc.state.lessons.row import Row, RowAlert
@@ -313,7 +314,7 @@ def test_an_alert_that_found_no_room_in_the_record_can_rise(monkeypatch):
     assert (severity(lesson, app="math"), len(row(lesson).alerts)) == (HIGH, 1)
 
 
-@pytest.mark.parametrize(("level", "count"), [(ONE_LISTING_LEVEL, 0), (ONE_LISTING_LEVEL + 1, 1)])
+@pytest.mark.parametrize(("level", "count"), [(ONE_LISTING_LEVEL, 0), (FEATURE_LEVEL, 1)])
 def test_only_from_level_30_on_a_rise_adds_an_alert_that_the_record_lacks(
     level, count, monkeypatch
 ):

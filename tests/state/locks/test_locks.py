@@ -6,6 +6,7 @@ import pytest
 from gaia.command.v1 import command_pb2
 
 from gaia_grpc.state.base import topics
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.state.base.test_snapshot import records
 from tests.state.harness import START_MS
 from tests.state.locks.lock_log import Locks, held
@@ -327,7 +328,7 @@ def test_at_level_26_a_repeated_wait_keeps_its_place_and_passes_to_the_new_calle
     assert log.lock_waited(again).acquired
 
 
-@pytest.mark.parametrize("level", [27, 28])
+@pytest.mark.parametrize("level", [27, FEATURE_LEVEL])
 def test_each_retry_of_an_ended_wait_learns_its_place(level: int) -> None:
     log = Locks(level=level)
     log.take("a", "ann")
@@ -335,7 +336,7 @@ def test_each_retry_of_an_ended_wait_learns_its_place(level: int) -> None:
     log.do(cancel_lock_wait={"waiter_id": wait})
     for _ in range(2):
         retry = log.acquire("a", "ben", wait_ms=30_000, request_id="r1")
-        assert (retry.waiter_id, retry.ended_waiter_id) == (0, wait if level == 28 else 0)
+        assert (retry.waiter_id, retry.ended_waiter_id) == (0, wait if level >= 28 else 0)
 
 
 def test_a_grant_that_was_fetched_by_a_repetition_is_not_taken_back(log: Locks) -> None:

@@ -7,7 +7,7 @@ import pytest
 from gaia.metrics.v1.metrics_pb2 import BATCH_STATUS_ACCEPTED as ACCEPTED
 from gaia.metrics.v1.metrics_pb2 import BATCH_STATUS_DUPLICATE as DUPLICATE
 
-from gaia_grpc.state.base.commands import DOORS_LEVEL, SHARES_LEVEL
+from gaia_grpc.state.base.commands import DOORS_LEVEL, FEATURE_LEVEL, SHARES_LEVEL
 from gaia_grpc.state.metrics import events, sources
 from tests.state.access.school import APP, with_class
 from tests.state.metrics.lessons import ROOM, Lesson
@@ -89,7 +89,7 @@ def test_a_full_table_forgets_the_oldest_and_keeps_no_new_app_out(monkeypatch):
     assert lesson.errors(0, app="new").status == ACCEPTED
 
 
-@pytest.mark.parametrize(("level", "kept"), [(SHARES_LEVEL - 1, 401), (SHARES_LEVEL, 802)])
+@pytest.mark.parametrize(("level", "kept"), [(SHARES_LEVEL - 1, 401), (FEATURE_LEVEL, 802)])
 def test_no_event_names_a_deleted_student_and_no_retry_brings_one_back(level, kept):
     lesson = Lesson(level=level)
     status(lesson, "deleted", student="ana")
@@ -103,7 +103,7 @@ def test_no_event_names_a_deleted_student_and_no_retry_brings_one_back(level, ke
     lesson.do(delete_student_data={"student_id": "ana"})
     assert trace not in whole_snapshot(lesson.machine)
     assert len(lesson.metrics_table().events) == kept
-    assert (status(lesson, "deleted", student="ana") == DUPLICATE) == (level == SHARES_LEVEL)
+    assert (status(lesson, "deleted", student="ana") == DUPLICATE) == (level >= SHARES_LEVEL)
     assert status(lesson, "kept", student="ben") == DUPLICATE
 
 

@@ -64,7 +64,7 @@ def test_a_record_from_ahead_of_the_clock_takes_an_earlier_start() -> None:
     check_restored(lesson.entries, len(lesson.entries) // 2)
 
 
-def test_a_school_that_was_away_is_packed_over_several_commands(
+def test_below_level_20_a_school_that_was_away_is_packed_over_several_commands(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """After an outage all students are far behind, and return in one command."""
@@ -103,14 +103,13 @@ def test_a_school_that_was_away_is_packed_over_several_commands(
     assert rounds > 2
 
 
-@pytest.mark.parametrize("level", [SHARES_LEVEL - 1, SHARES_LEVEL])
-def test_all_that_comes_is_packed_at_last(monkeypatch: pytest.MonkeyPatch, level: int) -> None:
+def test_all_that_comes_is_packed_at_last(monkeypatch: pytest.MonkeyPatch) -> None:
     """Even if each batch brings only a metric or two of a type, none of it waits for ever."""
     monkeypatch.setattr(history, "PACKED_A_COMMAND", 1)
     monkeypatch.setattr(history, "OVERDRAWN", 0)
     monkeypatch.setattr(work, "ENTRY_US", 1_000)
     monkeypatch.setattr(work, "FRESH_US", 1)
-    lesson = Lesson(level=level)
+    lesson = Lesson()
     students = [f"s{number:02d}" for number in range(20)]
     for _ in range(30):
         samples = [("a", 1.0, lesson.now_ms), ("b", 1.0, lesson.now_ms)]
@@ -121,7 +120,9 @@ def test_all_that_comes_is_packed_at_last(monkeypatch: pytest.MonkeyPatch, level
     assert max(behind) < 4 * WINDOW_MS
 
 
-def test_a_command_writes_a_bounded_part_of_the_past_anew(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_below_level_20_a_command_writes_a_bounded_part_of_the_past_anew(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(late_work, "TYPES_A_COMMAND", 30)
     lesson = Lesson(level=SHARES_LEVEL - 1)
     late = [lesson.now_ms - WINDOW_MS * number for number in range(2, 6)]

@@ -5,7 +5,7 @@ import random
 import pytest
 from gaia.metrics.v1 import metrics_pb2
 
-from gaia_grpc.state.base.commands import RUNS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, RUNS_LEVEL
 from gaia_grpc.state.metrics import runs
 from gaia_grpc.state.metrics.writer import WindowWriter
 from tests.state.access.school import APP, with_class
@@ -103,7 +103,7 @@ def test_results_and_snapshots_equal_those_of_single_batches(seed, writes, monke
     assert len({each.status for each in results}) == 3
 
 
-@pytest.mark.parametrize(("level", "expected"), [(RUNS_LEVEL, [5]), (RUNS_LEVEL - 1, [1] * 5)])
+@pytest.mark.parametrize(("level", "expected"), [(FEATURE_LEVEL, [5]), (RUNS_LEVEL - 1, [1] * 5)])
 def test_errors_in_a_run_raise_their_alert(level, expected, writes):
     lesson = Lesson(level=level)
     lesson.publish([("keypress", 1, lesson.now_ms)])

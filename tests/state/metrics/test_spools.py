@@ -5,6 +5,7 @@ import random
 import pytest
 from gaia.metrics.v1 import metrics_pb2
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.metrics import spools
 from gaia_grpc.state.metrics.sources import IDLE_AFTER_MS
 from gaia_grpc.state.windows.packing import pack_batch
@@ -80,7 +81,7 @@ def test_a_restarted_peer_still_knows_which_source_is_a_spool():
     assert not is_counted(log, 1)
 
 
-@pytest.mark.parametrize(("level", "spooled"), [(33, False), (32, True)])
+@pytest.mark.parametrize(("level", "spooled"), [(FEATURE_LEVEL, False), (32, True)])
 def test_other_sources_are_forgotten_whole(level, spooled):
     log = Log(level=level)
     assert is_counted(log, 1, spooled=spooled)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.state.base.commands import CANCELLED_DELAY_LEVEL
+from gaia_grpc.state.base.commands import CANCELLED_DELAY_LEVEL, FEATURE_LEVEL
 from tests.state.tasks.flows import FlowLog, bulk
 
 DAY_MS = 86_400_000
@@ -24,7 +24,7 @@ def unblocked(log):
     return task_id
 
 
-def delay_left_ms(make, steps, level=CANCELLED_DELAY_LEVEL):
+def delay_left_ms(make, steps, level=FEATURE_LEVEL):
     """Runs the steps, and returns how long the task that `make` has delayed must still wait."""
     log = FlowLog(("task.retention", "300d"), level=level)
     real_ms = log.now_ms

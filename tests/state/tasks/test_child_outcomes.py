@@ -3,7 +3,7 @@
 import pytest
 
 from gaia_grpc.common.task_parts import MAX_CHILDREN
-from gaia_grpc.state.base.commands import LONG_FLOWS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LONG_FLOWS_LEVEL
 from gaia_grpc.state.tasks import dependencies
 from gaia_grpc.state.tasks.record import task_id_of
 from tests.state.snapshot_checks import restored, whole
@@ -195,7 +195,7 @@ def test_a_signal_wakes_a_requeued_flow_only_after_all_its_children_have_followe
     assert log.states() == "PENDING COMPLETED PENDING PENDING"
 
 
-@pytest.mark.parametrize("level", [LONG_FLOWS_LEVEL - 1, LONG_FLOWS_LEVEL])
+@pytest.mark.parametrize("level", [LONG_FLOWS_LEVEL - 1, FEATURE_LEVEL])
 @pytest.mark.parametrize("is_open", [False, True])
 def test_a_filter_requeues_the_child_of_a_map_that_is_open_beside_a_newer_sleep(level, is_open):
     log = FlowLog(level=level)
@@ -208,7 +208,7 @@ def test_a_filter_requeues_the_child_of_a_map_that_is_open_beside_a_newer_sleep(
     log.do(add_wait=log.held(flow, sleep="reminder", duration_ms=60_000))
     log.suspend(flow)
     _, steps = bulk(log, "REQUEUE", task_type="part")
-    is_requeued = is_open and level == LONG_FLOWS_LEVEL
+    is_requeued = is_open and level >= LONG_FLOWS_LEVEL
     assert (sums(steps)[0], skipped(steps)) == (is_requeued, not is_requeued)
 
 

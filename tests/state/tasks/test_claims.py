@@ -7,6 +7,7 @@ import pytest
 from gaia.command.v1 import command_pb2
 from gaia.task.v1 import task_pb2
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.state.harness import Log
 from tests.state.snapshot_checks import restored, whole
 
@@ -178,7 +179,7 @@ def test_each_completion_of_a_batch_has_its_own_outcome() -> None:
     assert [outcome.refusal.reason for outcome in outcomes] == ["", "STALE_CLAIM", "NOT_FOUND"]
 
 
-@pytest.mark.parametrize("level", [2, 3])
+@pytest.mark.parametrize("level", [2, FEATURE_LEVEL])
 def test_the_outcome_of_one_among_several_completions_names_its_task_alone(level: int) -> None:
     log = Log(level=level)
     session = log.register("worker", capacity=3)

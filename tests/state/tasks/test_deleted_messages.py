@@ -2,7 +2,7 @@
 
 import pytest
 
-from gaia_grpc.state.base.commands import DIALOGS_LEVEL
+from gaia_grpc.state.base.commands import DIALOGS_LEVEL, FEATURE_LEVEL
 from tests.state.tasks.flows import bulk
 from tests.state.tasks.test_rounds import RoundLog
 
@@ -18,8 +18,8 @@ def after_a_round(log):
 @pytest.mark.parametrize(
     ("level", "include_children", "counts", "outcome"),
     [
-        (DIALOGS_LEVEL, False, (1, 1), "existing"),
-        (DIALOGS_LEVEL, True, (2, 0), "stored"),
+        (FEATURE_LEVEL, False, (1, 1), "existing"),
+        (FEATURE_LEVEL, True, (2, 0), "stored"),
         (DIALOGS_LEVEL - 1, False, (2, 0), "stored"),
     ],
 )

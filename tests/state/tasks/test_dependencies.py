@@ -80,7 +80,7 @@ def test_who_waits_gets_what_is_unblocked() -> None:
     assert [task.task_id for task in log.waited(waiter).tasks] == [second]
 
 
-def test_a_completed_dependency_counts_at_once_and_stays_satisfied_when_it_is_purged() -> None:
+def test_at_level_26_a_completed_dependency_counts_at_once_and_also_when_it_is_purged() -> None:
     log = Log(("task.max_finished", "1"), level=26)
     session = log.register("worker", capacity=9)
     first, second = log.enqueue(), log.enqueue()
@@ -328,7 +328,7 @@ def test_what_was_completed_while_the_dependent_had_failed_is_satisfied() -> Non
     assert state(log, ids[2]) == "PENDING"
 
 
-def test_a_requeue_behind_what_is_no_longer_retained_is_refused() -> None:
+def test_at_level_26_a_requeue_behind_what_is_no_longer_retained_is_refused() -> None:
     log = Log(("task.retention", "1m"), level=26)
     ids = batch(log, {}, {"depends_on": ["#0"]})
     log.do(cancel_task={"task_id": ids[0]})

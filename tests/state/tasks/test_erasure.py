@@ -2,6 +2,7 @@
 
 import pytest
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.requests import table
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_frozen, check_restored, merged_calls, restored, whole
@@ -40,12 +41,12 @@ def run_task(log):
     return sent
 
 
-@pytest.mark.parametrize("first_level", [26, 27])
+@pytest.mark.parametrize("first_level", [26, FEATURE_LEVEL])
 def test_a_deletion_erases_the_text_and_retries_apply_nothing(first_level):
     log = Log(level=first_level)
     sent = run_task(log)
     log.machine = restored(whole(log.machine))
-    log.do(raise_feature_level={"level": 27})
+    log.do(raise_feature_level={"level": FEATURE_LEVEL})
     log.do(bulk_update_tasks=DELETE)
     assert b"secret" not in whole(log.machine)
     retries = [log.apply_fields(**each) for each in sent]
@@ -61,7 +62,7 @@ def test_a_deletion_erases_the_text_and_retries_apply_nothing(first_level):
     check_frozen(log.entries, len(sent), lambda: 1)
 
 
-@pytest.mark.parametrize(("level", "is_erased"), [(26, False), (27, True)])
+@pytest.mark.parametrize(("level", "is_erased"), [(26, False), (FEATURE_LEVEL, True)])
 def test_a_deletion_that_matches_nothing_erases_an_expired_task(level, is_erased):
     log = Log(("task.retention", "2s"), level=level)
     run_task(log)

@@ -8,6 +8,7 @@ from gaia.access.v1.access_pb2 import ROLE_CALLER
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.memory_plan import MIB
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.base.work import ENTRY_US
 from gaia_grpc.state.tasks import evicted_keys
 from gaia_grpc.state.tasks.memory import RESULT_GRACE_MS
@@ -36,7 +37,7 @@ def finish(log, session, key, result=b""):
     return task_id
 
 
-@pytest.mark.parametrize("level", [32, 33])
+@pytest.mark.parametrize("level", [32, FEATURE_LEVEL])
 @pytest.mark.parametrize("bound", ["count", "bytes"])
 def test_the_key_of_an_evicted_task_makes_no_second_task(level, bound):
     log, session = small(*[ONE] * (bound == "count"), level=level)
@@ -311,7 +312,7 @@ def test_a_full_queue_treats_each_key_as_a_queue_with_room_does(seed, monkeypatc
         if step == 40:
             keys = {key: at for key, at in keys.items() if is_open(full, at)}
             for log in logs:
-                log.do(raise_feature_level={"level": 33})
+                log.do(raise_feature_level={"level": FEATURE_LEVEL})
         choice = source.random()
         if choice < 0.5:
             is_new = step < 40 or source.random() < 0.4

@@ -3,7 +3,12 @@
 import pytest
 
 from gaia_grpc.state.base import topics
-from gaia_grpc.state.base.commands import ADDED_SIGNAL_LEVEL, CONVERSATION_LEVEL, WHOLE_FLOWS_LEVEL
+from gaia_grpc.state.base.commands import (
+    ADDED_SIGNAL_LEVEL,
+    CONVERSATION_LEVEL,
+    FEATURE_LEVEL,
+    WHOLE_FLOWS_LEVEL,
+)
 from tests.state.snapshot_checks import rest_of, restored, whole
 from tests.state.tasks.small_queue import LARGE
 from tests.state.tasks.test_signals import DAY_MS, HOUR_MS, WaitLog
@@ -12,7 +17,8 @@ LEVELS = pytest.mark.parametrize("is_new", [False, True])
 
 
 def log_at(is_new, *settings):
-    return WaitLog(("task.retry_base", "0ms"), *settings, level=CONVERSATION_LEVEL - (not is_new))
+    level = FEATURE_LEVEL if is_new else CONVERSATION_LEVEL - 1
+    return WaitLog(("task.retry_base", "0ms"), *settings, level=level)
 
 
 @pytest.fixture
@@ -89,19 +95,23 @@ def test_maps_wait_for_each_other_until_the_flow_adds_a_wait(log):
     assert log.suspend(flow) == "PENDING"
 
 
-def test_an_early_signal_wakes_only_a_flow_that_may_have_missed_it(log):
+@LEVELS
+def test_an_early_signal_wakes_a_flow_that_may_have_missed_it(is_new):
+    log = WaitLog(level=FEATURE_LEVEL if is_new else ADDED_SIGNAL_LEVEL - 1)
     log.add_wait(flow := log.begin())
     log.send(flow.task_id, signal="during-the-run")
     assert log.suspend(flow) == "PENDING"
     assert log.suspend(log.take("flow")) == "BLOCKED"
     log.send(flow.task_id, signal="later")
-    assert log.state(flow.task_id) == "BLOCKED"
+    assert log.state(flow.task_id) == ("PENDING" if is_new else "BLOCKED")
 
 
 @LEVELS
 @pytest.mark.parametrize("has_map", [False, True])
 def test_a_signal_that_new_code_may_await_wakes_a_flow_but_restores_no_retries(is_new, has_map):
-    log = WaitLog(("task.retry_base", "0ms"), level=ADDED_SIGNAL_LEVEL - (not is_new))
+    log = WaitLog(
+        ("task.retry_base", "0ms"), level=FEATURE_LEVEL if is_new else ADDED_SIGNAL_LEVEL - 1
+    )
     log.fail(log.begin())
     flow = log.take("flow")
     start_map(log, flow, "part") if has_map else log.add_wait(flow)
@@ -113,7 +123,7 @@ def test_a_signal_that_new_code_may_await_wakes_a_flow_but_restores_no_retries(i
 
 
 def test_a_backlog_of_messages_wakes_a_flow_once():
-    log = WaitLog(level=ADDED_SIGNAL_LEVEL)
+    log = WaitLog()
 
     def state_after(message_id):
         body = {"task_id": flow.task_id, "mailbox": "chat", "message_id": message_id}
@@ -425,7 +435,7 @@ def test_a_restored_peer_lets_a_run_continue_the_output(log):
     assert read(log, flow.task_id).data == b"one,"
 
 
-@pytest.mark.parametrize("level", [WHOLE_FLOWS_LEVEL - 1, WHOLE_FLOWS_LEVEL, CONVERSATION_LEVEL])
+@pytest.mark.parametrize("level", [WHOLE_FLOWS_LEVEL - 1, FEATURE_LEVEL])
 def test_a_step_after_a_map_is_noted_from_its_level_on(level):
     log = WaitLog(level=level)
     start_map(log, flow := log.begin(), "part")

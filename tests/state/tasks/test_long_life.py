@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from gaia_grpc.common.task_parts import ROUND_MS
-from gaia_grpc.state.base.commands import LONG_LIFE_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LONG_LIFE_LEVEL
 from gaia_grpc.state.base.sweep import STEP_MS
 from gaia_grpc.state.base.work import ENTRY_US
 from gaia_grpc.state.tasks import earlier_output, memory
@@ -71,12 +71,12 @@ def enqueue_refusal(log, size_bytes):
 
 @pytest.mark.parametrize(
     ("level", "spec", "retries"),
-    [(LONG_LIFE_LEVEL, {}, 8), (LONG_LIFE_LEVEL, {"max_retries": 3}, 3), (32, {}, 3)],
+    [(FEATURE_LEVEL, {}, 8), (FEATURE_LEVEL, {"max_retries": 3}, 3), (32, {}, 3)],
 )
 def test_a_policy_reaches_a_task_without_a_number_of_its_own(level, spec, retries):
     log = RoundLog(level=level)
     log.end_round(flow := log.begin(**spec))
-    log.do(raise_feature_level={"level": LONG_LIFE_LEVEL})
+    log.do(raise_feature_level={"level": FEATURE_LEVEL})
     put_policy(log, max_retries=8)
     log.machine = restored(whole(log.machine))
     assert log.task(flow.task_id).max_retries == retries

@@ -7,6 +7,7 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.common.memory_plan import MIB
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from gaia_grpc.state.tasks.memory import RESULT_GRACE_MS
 from tests.state.harness import Log
 from tests.state.snapshot_checks import check_equal, restored, whole
@@ -21,8 +22,8 @@ from tests.state.tasks.small_queue import (
     small,
 )
 
-BOTH_LEVELS = pytest.mark.parametrize("level", [26, 27])
-FITTING = {26: 16, 27: 15}
+BOTH_LEVELS = pytest.mark.parametrize("level", [26, FEATURE_LEVEL])
+FITTING = {26: 16, FEATURE_LEVEL: 15}
 """Large payloads of one type."""
 
 

@@ -4,7 +4,7 @@ from zlib import crc32
 
 import pytest
 
-from gaia_grpc.state.base.commands import LONG_FLOWS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, LONG_FLOWS_LEVEL
 from tests.state.snapshot_checks import rest_of, whole
 from tests.state.tasks.test_long_flows import read, sleep, start_map, write
 from tests.state.tasks.test_signals import WaitLog
@@ -12,7 +12,7 @@ from tests.state.tasks.test_signals import WaitLog
 OUTPUT = b"one,two,three"
 
 
-def woken_flow(level=LONG_FLOWS_LEVEL):
+def woken_flow(level=FEATURE_LEVEL):
     log = WaitLog(level=level)
     write(log, flow := log.begin(), OUTPUT)
     return log, sleep(log, flow, "first")
@@ -66,7 +66,7 @@ def test_a_wrong_checksum_confirms_nothing(skipped, fields):
 
 @pytest.mark.parametrize(
     ("level", "skipped", "size_bytes"),
-    [(LONG_FLOWS_LEVEL, OUTPUT + b"!", 13), (LONG_FLOWS_LEVEL, b"one;", 2), (30, OUTPUT + b"!", 2)],
+    [(FEATURE_LEVEL, OUTPUT + b"!", 13), (FEATURE_LEVEL, b"one;", 2), (30, OUTPUT + b"!", 2)],
 )
 def test_a_refusal_has_the_earlier_size_only_for_an_offset_beyond_it(level, skipped, size_bytes):
     log, flow = woken_flow(level)

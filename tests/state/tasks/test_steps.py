@@ -2,6 +2,7 @@
 
 import pytest
 
+from gaia_grpc.state.base.commands import FEATURE_LEVEL
 from tests.state.access.school import with_class
 from tests.state.snapshot_checks import restored, whole
 from tests.state.tasks.flows import FlowLog, bulk
@@ -93,9 +94,9 @@ def test_level_26_ignores_all_new_fields():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("level", [27, 28])
+@pytest.mark.parametrize("level", [27, FEATURE_LEVEL])
 def test_a_renewal_says_when_running_attempts_have_spent_the_budget(level):
-    log, stops = FlowLog(level=level), level == 28
+    log, stops = FlowLog(level=level), level >= 28
     log.do(put_budget={"account": "oak", "cap_micros": 10})
     ended, first, second, free = (log.begin(account="oak") for _ in range(4))
 

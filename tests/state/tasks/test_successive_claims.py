@@ -3,7 +3,7 @@
 import pytest
 from gaia.task.v1 import task_pb2
 
-from gaia_grpc.state.base.commands import KEPT_PROGRESS_LEVEL
+from gaia_grpc.state.base.commands import FEATURE_LEVEL, KEPT_PROGRESS_LEVEL
 from gaia_grpc.state.base.grants import ACCEPT_MS
 from gaia_grpc.state.tasks.record import CLAIMED, FAILED, PENDING, SCHEDULED
 from tests.state.harness import Log
@@ -286,9 +286,7 @@ def test_progress_can_fall_and_a_checkpoint_can_shrink(log):
     assert log.task(task.task_id).progress == 0
 
 
-@pytest.mark.parametrize(
-    ("level", "kept"), [(KEPT_PROGRESS_LEVEL - 1, 0), (KEPT_PROGRESS_LEVEL, 0.5)]
-)
+@pytest.mark.parametrize(("level", "kept"), [(KEPT_PROGRESS_LEVEL - 1, 0), (FEATURE_LEVEL, 0.5)])
 def test_a_renewal_keeps_the_progress_of_its_own_claim_only(level, kept):
     log = Worker(level=level)
     older = log.begin()
