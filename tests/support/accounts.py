@@ -36,7 +36,7 @@ LIFE_CYCLE = """
 """These say whether the peer stops, or how its log is doing."""
 HINTS = "Publisher._gathering Publisher._is_patient_first Publisher._is_woken MetricGate._pressure"
 """The next call finds these out of date, and sets them again."""
-CONSTANTS = "AuditLog._room Guard._rights Ingress._validator Merger.mergeable"
+CONSTANTS = "AuditLog._room Guard._rights Ingress._validator Merger.mergeable Publisher._max_waits"
 """Limits and tables, which no call changes."""
 NO_ACCOUNTS = frozenset(
     f"{TOTALS} {CACHES} {WRITTEN_LATER} {LIFE_CYCLE} {HINTS} {CONSTANTS}".split()
