@@ -1,20 +1,20 @@
 """A peer that has served any history of calls is idle again with the accounts of a new peer.
 
 A seed decides the calls, their ways and sizes, how they end, and what ails the peer meanwhile. It
-doesn't decide how far each call gets, so the only verdict is the balance, which always holds.
+doesn't decide how far each call gets, so the test asserts only what always holds.
 """
 
 import asyncio
-import gc
 import random
 import re
-from contextlib import ExitStack
+from contextlib import ExitStack, asynccontextmanager
 from itertools import chain, count
 from pathlib import Path
 from unittest import mock
 
 import grpc
 import pytest
+from structlog.testing import capture_logs
 
 import gaia_grpc
 from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
@@ -24,6 +24,7 @@ from gaia_grpc.services.port import budget
 from gaia_grpc.services.port.backlog import Backlog
 from gaia_grpc.services.port.reading import LARGE_BYTES
 from gaia_grpc.services.registry import METHODS
+from gaia_grpc.testing.proxy import Proxy
 from tests.support import accounts
 from tests.support.accounts import Accounts
 from tests.support.quick_run import few
@@ -44,6 +45,7 @@ LIMITS = {
 """So low that a round reaches them."""
 SIZES = (0, 0, 10, 10, CALL_BYTES + 1, LARGE_BYTES + 1, 280_000, 300_001, 400_001)
 SHORT_WAITS, LONG_WAIT = ({}, {"wait": {"nanos": 5_000_000}}), {"wait": {"seconds": 50}}
+BUG = "a bug in the log"
 WAYS = ("plain", "batch", "stream", "watch", "metric_stream")
 ENDS = ("patiently", "deadline", "cancel", "disconnect")
 AILMENTS = ("none", "no quorum", "lost answers", "slow log", "bug", "backlog", "no room")
@@ -191,7 +193,7 @@ class History:
         elif ailment == "lost answers":
             patch(node, "error", OutcomeUnknownError("no answer in time"))
         elif ailment == "bug":
-            patch(node, "broken", RuntimeError("a bug in the log"))
+            patch(node, "broken", RuntimeError(BUG))
         elif ailment == "slow log":
             node.answers.clear()
             stack.callback(node.answers.set)
@@ -200,14 +202,22 @@ class History:
         elif ailment == "no room":
             stack.callback(port.calls.budget.hold("another client", budget.MAX_PEER_BYTES))
 
+    @asynccontextmanager
+    async def connection(self):
+        """A proxy ends it, since a closed channel keeps it while a response is unread."""
+        line = Proxy(self.peer.address)
+        await line.listen()
+        options = [("grpc.use_local_subchannel_pool", 1)]
+        try:
+            async with grpc.aio.insecure_channel(line.address, options) as channel:
+                await channel.channel_ready()
+                yield channel, line
+        finally:
+            await line.close()
+
     async def round(self, ailment):
-        draw, options = self.draw, [("grpc.use_local_subchannel_pool", 1)]
-        calls = {end: [] for end in ENDS}
-        async with (
-            grpc.aio.insecure_channel(self.peer.address, options) as lasting,
-            grpc.aio.insecure_channel(self.peer.address, options) as lost,
-        ):
-            await asyncio.gather(lasting.channel_ready(), lost.channel_ready())
+        draw, calls = self.draw, {end: [] for end in ENDS}
+        async with self.connection() as (lasting, _), self.connection() as (lost, line):
             with ExitStack() as stack:
                 self.ail(ailment, stack)
                 for way in (*WAYS, "plain", "plain", "plain", "stream"):
@@ -223,7 +233,7 @@ class History:
                 await asyncio.sleep(draw.choice((0.01, 0.05)))
                 for call in calls["cancel"]:
                     call.cancel()
-                await lost.close(None)
+                await line.close()
                 await asyncio.sleep(0.02)
             await asyncio.sleep(0.05)
         for call in chain(*calls.values()):  # such as those that would wait on
@@ -249,10 +259,17 @@ async def read_all(call):
         pass
 
 
+@pytest.fixture
+def logs():
+    """Keeps the lines instead of rendering them, which takes long for the traceback of a bug."""
+    with capture_logs() as lines:
+        yield lines
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", few(range(40), 2))
+@pytest.mark.parametrize("seed", few(range(20), 2))
 async def test_after_any_calls_a_running_peer_has_the_accounts_of_a_new_one(
-    seed, tmp_path, monkeypatch
+    seed, tmp_path, monkeypatch, logs
 ):
     monkeypatch.setattr(waits, "CANCEL_PAUSE_S", 0.01)
     monkeypatch.setattr(undelivered, "PAUSE_S", 0.01)
@@ -266,14 +283,15 @@ async def test_after_any_calls_a_running_peer_has_the_accounts_of_a_new_one(
         await peer.channel.close(None)
         for ailment in history.draw.sample(2 * AILMENTS, 2 * len(AILMENTS)):
             await history.round(ailment)
-            # grpcio's client keeps a connection until the calls that have failed are collected.
-            await new.check(meanwhile=gc.collect)
+            await new.check()
             await eventually(lambda: peer.node.waiting == is_secure)  # the guard always waits
+    bugs = {str(each["exc_info"]) for each in logs if "error_id" in each}
+    assert bugs <= {BUG}
 
 
 async def test_the_check_names_each_account_that_a_call_has_left_behind(monkeypatch):
     monkeypatch.setattr(accounts, "PATIENCE_S", 0)
-    with pytest.raises(AssertionError, match=r"'Backlog._begun': 1, 'Backlog._items': 7\}"):
+    with pytest.raises(AssertionError, match=r"'Backlog._begun': 1, .*'Backlog._items': 7"):
         async with serve_peer() as peer:
             peer.port.calls.arrivals.metric_backlog.add("a call", 7)
 

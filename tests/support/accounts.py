@@ -100,12 +100,11 @@ class Accounts:
             del now["Arrivals._starting"]  # a port that stops drops these calls, and admits no more
         return {name: count for name, count in sorted(now.items()) if count}
 
-    async def check(self, meanwhile=lambda: None):
+    async def check(self):
         """Fails unless they balance, once the work that calls have left behind has ended."""
         waited_s, pause_s = 0, 0.001
         while (differences := self.differences()) and waited_s < PATIENCE_S:
             await asyncio.sleep(pause_s)
-            meanwhile()
             waited_s, pause_s = waited_s + pause_s, min(2 * pause_s, 0.5)
         assert not differences, (
             f"an idle peer differs from a new one: {differences}. "
