@@ -168,7 +168,7 @@ def test_a_restored_cluster_goes_on_under_its_own_id() -> None:
 
 
 def test_only_the_backup_it_was_made_of_is_restored_and_only_once() -> None:
-    log = founded(0)
+    log = founded(FEATURE_LEVEL)
     body = {"cluster_id": "c-new", "source_cluster_id": "c-other", "source_index": 1}
     assert log.refuse(restore_cluster=body).reason == "OTHER_CLUSTER"
     body["source_cluster_id"] = "c-test"
