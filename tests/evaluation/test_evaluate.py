@@ -4,11 +4,11 @@ import re
 
 import pytest
 
-pytest.importorskip("sklearn", reason="the extra `evaluate` is not installed")
+pytest.importorskip("sklearn", reason="run `make evaluation-tools`")
 
-from gaia_grpc.evaluation import data, judge
 from tests.evaluation.made_up import STUDENTS, write_logs, write_table
 from tests.support.pages import ROOT
+from tools.evaluation import data, judge
 
 pytestmark = pytest.mark.uncounted
 

@@ -31,10 +31,10 @@ from gaia_grpc.state.base.commands import (
     UNDO_LEVEL,
 )
 from gaia_grpc.state.base.context import Context
-from gaia_grpc.state.tasks.child_outcomes import ChildOutcomes
 from gaia_grpc.state.tasks.dependencies import TaskDependencies
 from gaia_grpc.state.tasks.endings import TaskEndings
 from gaia_grpc.state.tasks.filters import check_ages, filter_test
+from gaia_grpc.state.tasks.flows.child_outcomes import ChildOutcomes
 from gaia_grpc.state.tasks.record import (
     BLOCKED,
     CANCELLED,
@@ -113,7 +113,7 @@ class BulkActions:
                 step.skipped_children += 1
                 continue
             if body.action == CANCEL:
-                self._store.note_cancel(task, left.cancel_id)
+                self._store.attempts.note_cancel(task, left.cancel_id)
                 step.dependents += len(self._store.children.open_of(task.number))
                 self._endings.cancel(task, body.reason)
             elif body.action == REQUEUE:

@@ -31,7 +31,14 @@ SET_BY_QUERIES = {
     "unread_messages",
 }
 """Only protobuf writes these. Any other field of `Task` must be in `random_task`."""
-ONLY_GRANTED = {"payload", "checkpoint", "headers", "kept_output_bytes", "max_output_bytes"}
+ONLY_GRANTED = {
+    "payload",
+    "checkpoint",
+    "headers",
+    "kept_output_bytes",
+    "max_output_bytes",
+    "checks_awaited_key",
+}
 EDGES = (1, 127, 128, 2_047, 2_048, 16_383, 16_384)
 
 
@@ -82,6 +89,7 @@ def random_task(store, draw, number):
         "parent_task_id": task_id_of(task.parent) if task.parent else "",
         "progress": task.progress_micro / 1e6,
         "max_output_bytes": 8_192,
+        "checks_awaited_key": True,
         "waited_retries": task.rare.waited_retries,
         "round": task.rare.round,
         "student_id": task.rare.student_id,
@@ -149,7 +157,9 @@ def test_a_result_names_exactly_the_tasks_whose_text_it_has(cases):
 @pytest.mark.parametrize(("size", "waiter_id"), [(0, 0), (0, 300), (1, 0), (20, 0)])
 def test_a_claim_and_its_stored_outcome_have_the_bytes_of_protobuf(cases, size, waiter_id):
     encoder, tasks = cases
-    claimed = dict([each for each in tasks if each[0].claim_token][:size])
+    # The children of these tasks are made up. test_quick_flows.py compares real ones.
+    tasks = [each for each in tasks if each[0].claim_token and "child_count" not in each[1]]
+    claimed = dict(tasks[:size])
     expected = result(claim={"tasks": claimed.values(), "waiter_id": waiter_id})
     stored = Log().tasks().claims.to_stored(CommandResult.FromString(expected))
     assert encoder.claim(claimed, waiter_id) == (expected, stored, ())
