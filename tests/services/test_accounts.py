@@ -19,9 +19,9 @@ from structlog.testing import capture_logs
 import gaia_grpc
 from gaia_grpc.errors import OutcomeUnknownError, UnavailableError
 from gaia_grpc.services import undelivered, waits
-from gaia_grpc.services.batches.held import CALL_BYTES
+from gaia_grpc.services.overload.backlog import Backlog
+from gaia_grpc.services.overload.held import CALL_BYTES
 from gaia_grpc.services.port import budget
-from gaia_grpc.services.port.backlog import Backlog
 from gaia_grpc.services.port.reading import LARGE_BYTES
 from gaia_grpc.services.registry import METHODS
 from gaia_grpc.testing.proxy import Proxy

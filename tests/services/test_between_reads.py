@@ -183,6 +183,33 @@ class Ask(Flow):
         return found.reply_task_type
 
 
+class GetTask(Flow):
+    CASES: ClassVar = {
+        "progress": WAITING,
+        "release": WAITING,
+        "stumble": WAITING,
+        "sleep": WAITING,
+        "end_round_unread": WAITING,
+        "release run complete": "COMPLETED",
+        "complete": "COMPLETED",
+        "fail": "FAILED",
+        "cancel": "CANCELLED",
+        "cancel ensure": "CANCELLED",
+    }
+    FAST_CASES: ClassVar = {
+        "cancel delete": "NOT_FOUND",
+        "fail requeue": WAITING,
+        "fail requeue run complete": "COMPLETED",
+    }
+
+    async def begin(self):
+        await take_steps(self, "ensure run")
+        return {"task_id": self.flow_id}
+
+    def describe(self, found):
+        return TaskState.Name(found.task.state).removeprefix("TASK_STATE_")
+
+
 class Classroom(Story):
     async def hand_in(self, student_id="ana", key="k"):
         fields = {**ROOM, "student_id": student_id, "app_name": "gaia", "answer_key": key}
@@ -336,6 +363,8 @@ class ClaimTasks(Grant):
     }
 
     async def begin(self):
+        for writable in (False, True):  # a leader accepts no grant of a claim, so this one follows
+            await self.peer.stay(0.1, writable=writable)
         self.session = await super().begin()
         return {**self.session, "task_types": ["essay"]}
 
@@ -394,7 +423,7 @@ class AcquireLock(Grant):
         return found.lock.holder if found.acquired else ""
 
 
-STORIES = (GetFlowState, Ask, GetMark, GetWork, GetJoin, ClaimTasks, AcquireLock)
+STORIES = (GetFlowState, Ask, GetTask, GetMark, GetWork, GetJoin, ClaimTasks, AcquireLock)
 """`FAST_CASES` are only for a held read: a reader that keeps up responds after an earlier step.
 The held read has seen the steps before a `|`."""
 

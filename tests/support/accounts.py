@@ -29,8 +29,8 @@ CACHES = """
 WRITTEN_LATER = "AuditLog._waiting AuditLog._last_ms AuditLog.is_failing LastUses._times_ms"
 LIFE_CYCLE = """
     Cell._refreshing DiskThread._closed Drain.started HealthService._draining HealthService._serving
-    HealthService._task HeartbeatCollector._closed LongPolls.is_stopped WaitingReads.is_stopped
-    Publisher._may_wait Quorum._was_lost ScheduleRunner._task
+    HealthService._task HeartbeatCollector._closed LongPolls.is_stopped
+    Publisher._may_wait Quorum._was_lost Quorum.leading_index ScheduleRunner._task
     Server._is_stopping Undelivered._is_closing Waits._stopping Waits.accept_ms
 """
 """These say whether the peer stops, or how its log is doing."""
@@ -48,11 +48,17 @@ def _slots(kind):
     return [name for each in kind.__mro__ for name in getattr(each, "__slots__", ())]
 
 
+@cache
+def _is_account(kind, name):
+    paths = (f"{each.__name__}.{name}" for each in kind.__mro__)
+    return not name.startswith("__") and NO_ACCOUNTS.isdisjoint(paths)
+
+
 def _attributes(owner):
     kind = type(owner)
     for name in (*_slots(kind), *getattr(owner, "__dict__", ())):
-        if not name.startswith("__") and (path := f"{kind.__name__}.{name}") not in NO_ACCOUNTS:
-            yield path, getattr(owner, name, None)
+        if _is_account(kind, name):
+            yield f"{kind.__name__}.{name}", getattr(owner, name, None)
 
 
 def accounts_of(root):
