@@ -93,11 +93,16 @@ class Duplex[In, Out]:
         """Whether a message has left `give`, and the writing task has not received it yet."""
         return self._unsent is not None
 
+    @property
+    def is_writing(self) -> bool:
+        """Whether the writing task will ask `give` without being woken."""
+        return self._idle is None or self._idle.done()
+
     def flush(self) -> None:
         """Sends all that `give` returns: now if possible, and otherwise through the task."""
         self._is_flush_due = False
-        if self._idle is None or self._idle.done():
-            return  # the task asks `give` when it has written its message
+        if self.is_writing:
+            return
         while self.write_now is not None and self._unsent is None:
             if (message := self._give()) is None:
                 return

@@ -115,7 +115,7 @@ class CallStream:
         self._is_due = self._must_hurry = self._must_ping = False
         self._pull_bytes = MIN_PULL_BYTES
         """For the next message. In the first one, it only says that this client pulls."""
-        self._gather_timer: asyncio.TimerHandle | None = None
+        self._gather_timer: asyncio.Handle | None = None
         self._messages = Duplex(rpc, self._receive, self._give, direct_writer(rpc))
         self.max_pull_bytes = MAX_DIRECT_PULL_BYTES if self._messages.write_now else MAX_PULL_BYTES
         self.tasks = [background_task(self._read()), background_task(self._write())]
@@ -203,6 +203,9 @@ class CallStream:
         self._stop_gathering()
         if wait_s:
             self._gather_timer = self._loop.call_later(wait_s, self._send_soon)
+        elif self._messages.is_writing:
+            # Its write may end in this iteration, and a worker's claim follows its result by one.
+            self._gather_timer = self._loop.call_soon(self._send_soon)
         else:
             self._send_soon()
 
