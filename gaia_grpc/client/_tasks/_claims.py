@@ -9,11 +9,11 @@ from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client._failover._series import OWN_ID
 from gaia_grpc.client._failover._waiting import Waiting
-from gaia_grpc.client._tasks._bulk import BulkActions
 from gaia_grpc.client._tasks._usage import Usage, optional_usage
 from gaia_grpc.client.calls._arguments import Seconds, checked_api, to_seconds
 from gaia_grpc.client.calls._text import clean_name, clean_text
 from gaia_grpc.client.resources import duration
+from gaia_grpc.client.task_reads import TaskReads
 from gaia_grpc.client.task_specs import (
     optional_duration,
 )
@@ -34,7 +34,7 @@ MAX_ERROR_TYPE_CHARACTERS = 128
 
 
 @checked_api
-class ClaimCalls(BulkActions):
+class ClaimCalls(TaskReads):
     """The part of `TasksApi` for workers."""
 
     async def claim(
