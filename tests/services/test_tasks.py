@@ -284,7 +284,7 @@ async def test_a_wait_that_a_stopped_peer_left_behind_holds_no_task(peer: Served
 async def test_a_peer_that_stops_sends_who_waits_to_another(
     peer: ServedPeer, request_id: str
 ) -> None:
-    """Under its request_id the caller goes on waiting there; without one it begins anew."""
+    """Under its request_id a follower's caller goes on waiting there; any other begins anew."""
     session = await peer.register()
     waiting = asyncio.ensure_future(claim(peer, session, wait=WAIT, request_id=request_id))
     await eventually(lambda: peer.node.waiting == 1)
@@ -292,7 +292,7 @@ async def test_a_peer_that_stops_sends_who_waits_to_another(
     failure = await failure_of(waiting)
     assert (failure.code, failure.reason) == (grpc.StatusCode.UNAVAILABLE, "DRAINING")
     cancelled = peer.node.commands[-1].HasField("cancel_claim_wait")
-    assert cancelled == (not request_id)
+    assert cancelled == (not request_id or peer.node.status().role is RoleName.LEADER)
 
 
 async def test_a_wait_that_runs_out_in_log_time_is_empty(peer: ServedPeer) -> None:

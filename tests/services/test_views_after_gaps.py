@@ -8,7 +8,6 @@ import pytest
 from gaia.task.v1 import task_pb2
 
 from gaia_grpc.client import Client
-from gaia_grpc.client.watches import watch_tasks
 from gaia_grpc.errors import NotFoundError, TaskCancelledError
 from gaia_grpc.testing.process import free_ports
 from gaia_grpc.testing.proxy import Proxy
@@ -113,18 +112,12 @@ async def test_an_output_that_ends_in_half_a_character_is_whole_after_a_gap(line
     assert shown == ("Chloe reads" if is_retried else "Zoë reads")
 
 
-async def test_each_wait_for_a_result_learns_its_own_end_in_a_gap(line, monkeypatch):
-    tasks, session, watches = line.near.tasks, await line.peer.register(), []
-
-    def watch(*arguments, **options):
-        watches.append(watch_tasks(*arguments, **options))
-        return watches[-1]
-
-    monkeypatch.setattr("gaia_grpc.client.tasks.watch_tasks", watch)
+async def test_each_wait_for_a_result_learns_its_own_end_in_a_gap(line):
+    tasks, session = line.near.tasks, await line.peer.register()
     completed, cancelled, deleted = [await tasks.enqueue(at) for at in ("grade", "grade", "old")]
     waits = [line.far.tasks.result(each) for each in (completed, cancelled, deleted)]
     outcomes = asyncio.gather(*waits, return_exceptions=True)
-    await eventually(lambda: sum(each.through_index > 0 for each in watches) == 3)
+    await eventually(lambda: line.peer.port.services.calls.apart == 3)
     async with line.gap():
         await tasks.complete((await tasks.claim(session.session_id)).tasks[0], b"done")
         await tasks.cancel(cancelled)

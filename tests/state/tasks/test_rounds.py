@@ -10,9 +10,9 @@ from gaia_grpc.common.task_parts import PARENT_ENDED, ROUND_MS, message_key
 from gaia_grpc.state.base.commands import CHATS_LEVEL, FEATURE_LEVEL, TASK_SCHOOL_LEVEL
 from gaia_grpc.state.tasks import dependencies, enqueue
 from gaia_grpc.state.tasks.flows import rounds, signals
+from gaia_grpc.state.tasks.flows.restarts import RESCOPE_US
 from gaia_grpc.state.tasks.memory import task_bytes
 from gaia_grpc.state.tasks.record import task_number_of
-from gaia_grpc.state.tasks.store import RESCOPE_US
 from tests.state.base.test_frozen import check_unchanged_by
 from tests.state.snapshot_checks import DIGEST, restored, whole
 from tests.state.tasks.flows import bulk
