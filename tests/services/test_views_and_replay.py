@@ -58,7 +58,9 @@ async def test_a_view_shows_a_chat_that_is_in_trouble_without_its_wrong_messages
         assert await second.reply.result(timeout=TIMEOUT_S) == "B"
 
 
-async def test_a_sleep_is_listed_too_and_only_the_item_with_another_type_fails(rig):
+async def test_a_sleep_is_listed_too_and_only_the_item_with_another_type_fails(rig, monkeypatch):
+    monkeypatch.setattr("gaia_grpc.client._typed.api._task.WAITS_PER_PAGE", 2)
+
     @rig.app.flow("review")
     async def review(kind: str) -> None:
         if kind == "sleep":

@@ -10,6 +10,8 @@ import { type Task, taskOf } from "./tasks.js";
 import { decode } from "./values.js";
 
 const rpc = TaskService.method;
+/** Smaller pages cost round trips, and a larger one holds up the peer's other calls. */
+const WAITS_PER_PAGE = 500;
 
 /** A message that the chat's state does not have yet. */
 export interface OpenTurn<Message = unknown, Reply = unknown> {
@@ -83,7 +85,7 @@ export async function* listWaits<About>(
   }
   let pageToken = "";
   do {
-    const request = { taskType, signal, pageToken };
+    const request = { taskType, signal, pageSize: WAITS_PER_PAGE, pageToken };
     const page = await cluster.call(rpc.listTasks, request, limited(options.signal));
     for (const { parentTaskId, checkpoint, studentId, availableTime } of page.tasks) {
       yield {

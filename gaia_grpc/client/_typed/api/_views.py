@@ -14,6 +14,9 @@ from gaia_grpc.client._typed.api._signals import Signal
 from gaia_grpc.client.client import Client
 from gaia_grpc.errors import UndecodableError
 
+WAITS_PER_PAGE = 500
+"""Smaller pages cost round trips, and a larger one holds up the peer's other calls."""
+
 
 @dataclass(frozen=True, slots=True)
 class OpenTurn[T, R]:
