@@ -235,12 +235,13 @@ async def test_the_steps_for_a_stolen_machine_replace_the_secrets_that_the_pods_
     )
     manifest = (ROOT / "deploy/kubernetes/gaia.yaml").read_text()
     (tmp_path / "new-tls").mkdir()
-    for name in ("new-tls/ca.pem", "new-tls/ca.key", "web.json", "grader.json", "backup.json"):
+    files = "web.json", "grader.json", "backup.json", "tokens.json"
+    for name in ("new-tls/ca.pem", "new-tls/ca.key", *files):
         (tmp_path / name).write_text("new")
     with ExitStack() as stack:
         plane = ControlPlane(tmp_path, stack)
         await plane.start()
-        for secret, step in zip(("gaia-ca", "gaia-credentials"), steps, strict=True):
+        for secret, step in zip(("gaia-ca", "gaia-credentials", "gaia-web"), steps, strict=True):
             assert f"secretName: {secret}\n" in manifest
             plane.kubectl("create", "secret", "generic", secret, "--from-literal=ca.pem=old")
             (tmp_path / "secret.yaml").write_text(plane.kubectl(*step.split()))
