@@ -25,7 +25,6 @@ def progress() -> Progress:
         metrics_acknowledged=1_500,
         tasks_completed=30,
         leader="n2",
-        term=7,
         peers_up=2,
         peers=3,
         failovers=1,
