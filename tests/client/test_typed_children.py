@@ -26,7 +26,7 @@ class ListedChildren(Children):
         for key in keys:
             self.change(key, TASK_STATE_PENDING)
         client = SimpleNamespace(tasks=SimpleNamespace(_finished=self._finish))
-        super().__init__(SimpleNamespace(task=self._flow(), client=client))
+        super().__init__(SimpleNamespace(task=self._flow(), client=client, listed_children=()))
 
     def change(self, key, state=TASK_STATE_COMPLETED, **fields):
         self.now_s += 1
