@@ -1,5 +1,6 @@
 """The wheel has what users of the package need."""
 
+import os
 import re
 import subprocess
 import sys
@@ -56,6 +57,15 @@ def test_the_wheel_has_what_servers_need_and_nothing_of_the_workshop(wheel: ZipF
     assert len(deployed) == len(files) > 10
     assert not [name for name in names if re.search(r"^(tests|tools)/|bench|evaluation/", name)]
     assert not [name for name in names if re.search("(storage|transport)/memory", name)]
+
+
+@pytest.mark.parametrize("folder", ["tools", "tests"])
+def test_a_clone_hides_no_folder_of_a_users_program(folder: str, tmp_path: Path) -> None:
+    """`make setup` puts the clone on the path, where a regular package would take precedence."""
+    (tmp_path / folder).mkdir()
+    (tmp_path / folder / "search.py").touch()
+    command = [sys.executable, "-c", f"import {folder}.search"]
+    subprocess.run(command, cwd=tmp_path, env=os.environ | {"PYTHONPATH": str(ROOT)}, check=True)
 
 
 def test_the_fixed_versions_fit_what_the_package_needs(wheel: ZipFile) -> None:
