@@ -243,7 +243,7 @@ class TlsFolder:
                     log.error("certificate_not_valid_today", **days)
 
     def _signature(self) -> Signature:
-        """Returns what changes when a file is written; None stands for a missing file."""
+        """Returns what changes when a file is written."""
         paths = [*(self._path / name for name in NAMES), *(self._for_clients or ())]
         return tuple(file_state.signature(path) for path in paths)
 
