@@ -6,6 +6,7 @@ from pathlib import Path
 
 from gaia.common.v1.common_pb2 import ErrorReason
 
+from gaia_grpc.common.task_parts import NO_REPLY, NOT_STARTED, UNREAD_MESSAGES
 from tests.support.error_codes import CODES
 
 PACKAGE = Path(__file__).resolve().parents[2] / "gaia_grpc"
@@ -35,6 +36,7 @@ def words(folder: str) -> set[str]:
 def test_every_reason_is_in_the_contracts() -> None:
     sent = {error.reason for error in CODES}
     sent |= {"NOT_A_NUMBER", "UNCLEAR_NUMBER", "OTHER_UNIT", "WRONG_PEER"} & words("common")
+    sent |= {NO_REPLY, NOT_STARTED, UNREAD_MESSAGES}
     for folder in ("node", "services", "state"):
         sent |= words(folder) - {"SC_PHYS_PAGES"}  # a name of os.sysconf
     listed = {name.removeprefix("ERROR_REASON_") for name in ErrorReason.DESCRIPTOR.values_by_name}

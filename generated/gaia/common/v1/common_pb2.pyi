@@ -304,6 +304,10 @@ class _ErrorReasonEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ErrorReas
     """RESOURCE_EXHAUSTED: the exports that imports of rosters keep are too large together."""
     ERROR_REASON_NOT_STARTED: _ErrorReason.ValueType  # 147
     """FAILED_PRECONDITION: the task lacks the child that ReleaseTaskRequest.awaited_key names."""
+    ERROR_REASON_NO_REPLY: _ErrorReason.ValueType  # 148
+    """FAILED_PRECONDITION: no reply to the message of an Ask will begin."""
+    ERROR_REASON_UNREAD_MESSAGES: _ErrorReason.ValueType  # 149
+    """FAILED_PRECONDITION: the task can't complete, since it has messages that it has not read."""
 
 class ErrorReason(_ErrorReason, metaclass=_ErrorReasonEnumTypeWrapper):
     """ErrorReason says why a call failed. An error has it in the trailer `gaia-reason`, and in the
@@ -558,6 +562,10 @@ ERROR_REASON_TOO_MANY_ROWS: ErrorReason.ValueType  # 146
 """RESOURCE_EXHAUSTED: the exports that imports of rosters keep are too large together."""
 ERROR_REASON_NOT_STARTED: ErrorReason.ValueType  # 147
 """FAILED_PRECONDITION: the task lacks the child that ReleaseTaskRequest.awaited_key names."""
+ERROR_REASON_NO_REPLY: ErrorReason.ValueType  # 148
+"""FAILED_PRECONDITION: no reply to the message of an Ask will begin."""
+ERROR_REASON_UNREAD_MESSAGES: ErrorReason.ValueType  # 149
+"""FAILED_PRECONDITION: the task can't complete, since it has messages that it has not read."""
 Global___ErrorReason: _TypeAlias = ErrorReason  # noqa: Y015
 
 @_typing.final
