@@ -229,8 +229,10 @@ class History:
                         calls[end].append(call)
                         if draw.random() < 0.8:  # the others never read their responses
                             self.clients.append(asyncio.create_task(read_all(call)))
-                    await asyncio.sleep(draw.choice((0, 0.002)))
-                await asyncio.sleep(draw.choice((0.01, 0.05)))
+                    for _ in range(draw.choice((0, 1))):
+                        await asyncio.sleep(0.002)
+                for _ in range(draw.choice((1, 5))):
+                    await asyncio.sleep(0.01)
                 for call in calls["cancel"]:
                     call.cancel()
                 await line.close()
