@@ -195,7 +195,7 @@ async def test_a_turn_lists_only_the_next_messages_of_a_backlog(chats, monkeypat
     monkeypatch.setattr(chats.rig.client.connection, "call", call)
     async with chats.rig.worker():
         await chats.say(texts[-1])
-        assert (await chats.state())[::2] == texts
+        assert (await chats.state())[::2] == texts[-20:]  # the chat keeps 20 turns
     assert len(sizes) <= 2 * len(texts), "one run begins a reply, and one takes it in"
     assert max(sizes) == NEXT_MESSAGES + 2  # with the wait and the reply
 

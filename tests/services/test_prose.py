@@ -26,6 +26,7 @@ AWKWARD = "\x1b[31mfirst\x1b[0m\r\n" + "".join(map(chr, range(256))) + "\u2028ðŸ
 IDENTIFIERS = """
     page_token task_type task_types depends_on idempotency_key idempotency_keys final_error_types
     follow_types refuse_unread
+    awaited_key
     hold_key earlier_key known_version more_keys answer_ids group_ids link_id code lms_id holder
     provider limit metric_type method methods peer_address client_address members_url
     Place.question_id Place.writing_question_ids IssueLinksRequest.address TaskFilter.error_type

@@ -336,6 +336,7 @@ async def test_one_warning_of_children_comes_even_if_a_message_crosses_the_thres
             await inbox.next(timeout=DAY_S)
 
     monkeypatch.setattr(_limits, "MAX_CHILDREN", limit)
+    monkeypatch.setattr("gaia_grpc.client._typed.waits._children.MAX_CHILDREN", limit)
     async with rig.worker():
         handle = await chat.enqueue(None)
         for _ in range(7):

@@ -31,6 +31,7 @@ NOT_FOR_APPLY = (
     "enqueue_child_tasks.tasks.student_id",  # it can only refuse; see tasks/test_students.py
     "complete_tasks.completions.refuse_unread",  # so can this; see tasks/test_dialogs.py
     "enqueue_tasks.origin_task_id",  # and this; see tasks/test_students.py
+    "release_task.awaited_key",  # and this; see tasks/test_quick_flows.py
 )
 """Paths that have no effect at any level, except that they may be copied with their message."""
 

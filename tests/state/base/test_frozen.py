@@ -123,8 +123,9 @@ def test_sections_look_at_the_state_when_the_snapshot_begins() -> None:
 def test_only_the_store_sets_the_fields_of_a_task() -> None:
     # A field that is set in another module would bypass the snapshot that is being taken.
     fields = {name for name in Task.__slots__ if name != "timer"}
-    parts = ("store", "history", "expiry", "counts", "sections", "record", "codec", "holds")
-    parts += ("earlier_output", "replies", "accounts", "resuming", "stored_output")
+    parts = ("store", "history", "expiry", "counts", "sections", "record", "codec", "attempts")
+    parts += ("accounts", "stored_output", "flows/holds", "flows/earlier_output", "flows/replies")
+    parts += ("flows/resuming", "flows/restarts")
     allowed = {f"tasks/{name}.py" for name in parts}
     found = [
         f"{path.relative_to(STATE)}:{node.lineno}"

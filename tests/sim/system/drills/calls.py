@@ -183,7 +183,7 @@ async def lagging_follower(user):
                 user.at(peer, "GetWork", known_version=version, **student, **local),
                 first("WatchAnswers", classroom_id=name),
                 first("WatchOutput", task_id=task_id),
-                user.at(peer, "GetTask", task_id=task_id, **local),
+                user.at(peer, "GetTask", task_id=task_id, wait=local["wait"]),
                 user.at(peer, "Heartbeat", session_id=session_id),
                 user.at(peer, "FindSchool", school_id="ash"),
             )
