@@ -13,6 +13,7 @@ from gaia_grpc.testing import WebProcess, _child, _companion, disk, web_process
 from gaia_grpc.testing._child import Child
 from gaia_grpc.testing.guard import Guard
 from gaia_grpc.testing.process import ServerProcess
+from tests.support import real_disks
 from tests.support.local_cluster import until
 from tests.support.patience import PATIENCE_S
 
@@ -135,9 +136,9 @@ def test_a_tracer_that_ends_or_never_attaches_is_reported_and_ended(
     tmp_path, monkeypatch, fake_program, guard, script, timeout_s
 ):
     fake_program("strace", script)
-    monkeypatch.setattr(disk, "ATTACH_TIMEOUT_S", timeout_s)
+    monkeypatch.setattr(real_disks, "ATTACH_TIMEOUT_S", timeout_s)
     with pytest.raises(TimeoutError, match="did not attach"):
-        disk.SyncFault(os.getpid(), tmp_path / "log")
+        real_disks.SyncFault(os.getpid(), tmp_path / "log")
     assert guard.forget.call_args_list == guard.watch.call_args_list
 
 
