@@ -1,4 +1,4 @@
-"""What the key, the times and the state of one child say about it."""
+"""Functions that interpret the key, the times and the state of one child."""
 
 from typing import Any
 
